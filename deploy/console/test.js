@@ -357,9 +357,10 @@ await browse(address, async (page, complaints) => {
   }
   await go('cluster', 'Cluster');
   await page.getByRole('table', {name: 'Disks'}).locator('tbody tr').nth(99).waitFor();
-  await page.getByRole('table', {name: 'Brokers'}).locator('tbody tr').nth(99).getByText('fenced').waitFor();
+  await page.getByRole('table', {name: 'Brokers'}).locator('tbody tr').nth(99).getByText('down', {exact: true}).waitFor();
+  assert.equal(await page.getByRole('button', {name: 'broker 100'}).count(), 0, 'a broker that is down has no leaders');
   await page.setViewportSize(PHONE);
-  await page.getByRole('button', {name: 'Move leaders away from broker 100'}).click({trial: true});
+  await page.getByRole('button', {name: 'Move leaders away from broker 99'}).click({trial: true});
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), '100 brokers are too wide');
   await page.setViewportSize(WIDE);
   await page.unrouteAll();

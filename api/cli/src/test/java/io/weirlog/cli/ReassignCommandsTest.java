@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonArray;
@@ -128,6 +129,7 @@ class ReassignCommandsTest extends CommandsBase {
             done("broker drain 6");
         }
         Fencing.await(cluster.node(1), 6);
+        assertFalse(done("broker list -o json").contains("\"draining\":true"));
         assertEquals("broker 6 stays fenced until it is running and has caught up", done("broker drain 6 --cancel"));
         // A cancel that the controller only keeps in memory is lost at its next start.
         Await.await("the metadata hold the cancel", () -> !isDraining(6));

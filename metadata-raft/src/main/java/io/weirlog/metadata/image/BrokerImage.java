@@ -44,6 +44,11 @@ public record BrokerImage(
                 || (!directories.isEmpty() && cordon.directories().containsAll(directories));
     }
 
+    /// Returns whether the broker runs and hands over its leaderships. A stopped broker keeps the flag `draining`.
+    public boolean isDrainingInService() {
+        return draining && !fenced;
+    }
+
     public BrokerImage with(Cordon changed) {
         return new BrokerImage(
                 id, epoch, rack, endpoints, fenced, draining, incarnation, directories, features, bootId, changed);

@@ -20,7 +20,7 @@ public final class ArchiveKeys {
                     + " is no archive.");
     public static final ConfigKey<Integer> ARCHIVE_INTERVAL_MS = KEYS.key(
             "archive.interval.ms",
-            ConfigTypes.integer(10, Integer.MAX_VALUE),
+            ConfigTypes.millis(10, Integer.MAX_VALUE),
             "600000",
             "How long a partition's new records wait for an upload while their size is below archive.round.bytes.");
     public static final ConfigKey<Integer> ARCHIVE_ROUND_BYTES = KEYS.key(
@@ -31,13 +31,13 @@ public final class ArchiveKeys {
                     + " also roughly the largest size of an object.");
     public static final ConfigKey<Long> ARCHIVE_KEEP_MS = KEYS.key(
             "archive.keep.ms",
-            ConfigTypes.millis(Duration.ofDays(3650)),
+            ConfigTypes.millisOrDuration(Duration.ofDays(3650)),
             "86400000",
             "How long objects stay in the store after retention dropped them."
                     + " A deleted topic can be restored for this long, and its objects stay twice as long.");
     public static final ConfigKey<Integer> ARCHIVE_CHECKPOINT_INTERVAL_MS = KEYS.key(
             "archive.checkpoint.interval.ms",
-            ConfigTypes.integer(10, Integer.MAX_VALUE),
+            ConfigTypes.millis(10, Integer.MAX_VALUE),
             "60000",
             "How often the metadata and the groups' offsets are uploaded for a restore.");
     public static final ConfigKey<Path> ARCHIVE_CACHE_DIR = KEYS.optional(
@@ -84,7 +84,7 @@ public final class ArchiveKeys {
                     + " restart.");
     public static final ConfigKey<Integer> ARCHIVE_S3_TIMEOUT_MS = KEYS.key(
             "archive.s3.timeout.ms",
-            ConfigTypes.integer(100, 3_600_000),
+            ConfigTypes.millis(100, 3_600_000),
             "120000",
             "How long each attempt of a request to the service may take, including the transfer of its data.");
     public static final ConfigKey<Checksum> ARCHIVE_S3_CHECKSUM = KEYS.key(

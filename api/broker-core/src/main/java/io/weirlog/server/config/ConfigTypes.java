@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import java.util.concurrent.TimeUnit;
 import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Quantities;
@@ -39,9 +40,28 @@ final class ConfigTypes {
                 "a whole number from " + min + " to " + max, text -> (int) inRange(Long.parseLong(text), min, max));
     }
 
-    static ConfigType<Long> millis(Duration max) {
-        return new ConfigType<>(
-                "a whole number from 0 to " + max.toMillis(), text -> inRange(Long.parseLong(text), 0, max.toMillis()));
+    static ConfigType<Integer> millis(int min, int max) {
+        return time(TimeUnit.MILLISECONDS, min, max);
+    }
+
+    /// For a key whose name ends with its unit. A bare number has that unit.
+    static ConfigType<Integer> time(TimeUnit unit, int min, int max) {
+        long unitMillis = unit.toMillis(1);
+        var range = "%s or a duration, from %s to %s"
+                .formatted(
+                        (unitMillis == 1 ? "" : "whole ") + unit.name().toLowerCase(Locale.ROOT),
+                        Units.showDuration(Duration.ofMillis(min * unitMillis)),
+                        Units.showDuration(Duration.ofMillis(max * unitMillis)));
+        return new ConfigType<>(range, text -> {
+            if (text.matches("\\+?\\d+")) {
+                return (int) inRange(Long.parseLong(text), min, max);
+            }
+            long millis = Quantities.millis(text);
+            if (millis % unitMillis != 0) {
+                throw new IllegalArgumentException("a fraction of the unit");
+            }
+            return (int) inRange(millis / unitMillis, min, max);
+        });
     }
 
     /// Accepts what a topic config in milliseconds does, so that the metadata machine reads the same value.

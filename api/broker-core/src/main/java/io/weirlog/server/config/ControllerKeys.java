@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.List;
 
@@ -19,17 +20,17 @@ public final class ControllerKeys {
             "The rack or zone of the node. The replicas of a partition are spread over racks.");
     public static final ConfigKey<Integer> BROKER_SESSION_TIMEOUT_MS = KEYS.key(
             "broker.session.timeout.ms",
-            ConfigTypes.integer(500, 600_000),
+            ConfigTypes.millis(500, 600_000),
             "3000",
             "Controllers: how long a broker may be silent before it is fenced.");
     public static final ConfigKey<Integer> CONTROLLER_BROKEN_STREAM_GRACE_MS = KEYS.key(
             "controller.broken.stream.grace.ms",
-            ConfigTypes.integer(0, 600_000),
+            ConfigTypes.millis(0, 600_000),
             "300",
             "Controllers: how much time a broker gets to reconnect after its connection has broken.");
     public static final ConfigKey<Integer> CONTROLLER_ELECTION_TIMEOUT_MS = KEYS.key(
             "controller.election.timeout.ms",
-            ConfigTypes.integer(400, 60_000),
+            ConfigTypes.millis(400, 60_000),
             "400",
             "Controllers: how long the active controller may be silent before an election starts. It grows up to"
                     + " eightfold while elections keep failing.");
@@ -41,7 +42,7 @@ public final class ControllerKeys {
                     + " weirlog controller remove.");
     public static final ConfigKey<Integer> DISK_TIMEOUT_MS = KEYS.key(
             "disk.timeout.ms",
-            ConfigTypes.integer(500, 3_600_000),
+            ConfigTypes.millis(500, 3_600_000),
             "3000",
             "How long a read, write or sync may take before its disk counts as failed. The disk counts as failed"
                     + " until it answers in time again.");
@@ -52,7 +53,7 @@ public final class ControllerKeys {
             "Controllers: whether leadership returns to preferred leaders automatically."));
     public static final ConfigKey<Integer> LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS = KEYS.clusterWide(KEYS.key(
             "leader.imbalance.check.interval.seconds",
-            ConfigTypes.integer(1, 86_400),
+            ConfigTypes.time(TimeUnit.SECONDS, 1, 86_400),
             "300",
             "Controllers: how often leader balance is checked."));
     public static final ConfigKey<Integer> LEADER_IMBALANCE_PER_BROKER_PERCENTAGE = KEYS.clusterWide(KEYS.key(

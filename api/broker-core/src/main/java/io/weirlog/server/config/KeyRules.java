@@ -52,6 +52,18 @@ public final class KeyRules {
         return name.substring(ConfigKeys.TOPIC_DEFAULTS_PREFIX.length());
     }
 
+    /// Returns the value to store for a key whose name ends with a unit of time: a bare number, which every version
+    /// reads. Other values stay as they are.
+    public static String storable(String name, String value) {
+        var key = DECLARED.get(name);
+        return key != null
+                        && name.matches(".*\\.(ms|seconds|minutes)")
+                        && !name.equals(TrashRules.KEEP_KEY)
+                        && key.type().parse(value) instanceof ConfigType.Parsed.Ok<?>(Number number)
+                ? number.toString()
+                : value;
+    }
+
     public static boolean changesAtRunTime(String name) {
         return find(name).filter(key -> key.scope() != ConfigKey.Scope.RESTART).isPresent();
     }

@@ -148,7 +148,7 @@ public final class NodeKeys {
                     + " Kafka. Otherwise they are stored as sent."));
     public static final ConfigKey<Integer> GROUP_INITIAL_REBALANCE_DELAY_MS = KEYS.key(
             "group.initial.rebalance.delay.ms",
-            ConfigTypes.integer(0, 600_000),
+            ConfigTypes.millis(0, 600_000),
             "3000",
             "Brokers: how long an empty group of Kafka clients waits for more members after the first one joins, so"
                     + " that members that start together share one rebalance.");

@@ -1,5 +1,6 @@
 package io.weirlog.server.config;
 
+import java.util.concurrent.TimeUnit;
 import static io.weirlog.server.config.KeyList.GIB;
 import static io.weirlog.server.config.KeyList.MIB;
 
@@ -61,33 +62,33 @@ public final class RequestKeys {
             KEYS.key("group.max.size", ConfigTypes.integer(1, 10_000), "1000", "How many members a group may have.");
     public static final ConfigKey<Integer> GROUP_MIN_SESSION_TIMEOUT_MS = KEYS.key(
             "group.min.session.timeout.ms",
-            ConfigTypes.integer(1_000, 10_000),
+            ConfigTypes.millis(1_000, 10_000),
             "1000",
             "The shortest session timeout that a member of a group may ask for.");
     public static final ConfigKey<Integer> GROUP_MAX_SESSION_TIMEOUT_MS = KEYS.key(
             "group.max.session.timeout.ms",
-            ConfigTypes.integer(45_000, 86_400_000),
+            ConfigTypes.millis(45_000, 86_400_000),
             "1800000",
             "The longest session timeout that a member of a group may ask for.");
     public static final ConfigKey<Integer> OFFSETS_RETENTION_MINUTES = KEYS.optional(
             "offsets.retention.minutes",
-            ConfigTypes.integer(1, Integer.MAX_VALUE),
+            ConfigTypes.time(TimeUnit.MINUTES, 1, Integer.MAX_VALUE),
             "How long a group's committed offsets are kept after its last member has left, or after their commit if"
                     + " that is later. Without this key they stay until their user needs the memory, and at least for"
                     + " seven days.");
     public static final ConfigKey<Integer> TRANSACTION_MAX_TIMEOUT_MS = KEYS.key(
             "transaction.max.timeout.ms",
-            ConfigTypes.integer(60_000, 86_400_000),
+            ConfigTypes.millis(60_000, 86_400_000),
             "3600000",
             "The longest transaction timeout that a producer may ask for.");
     public static final ConfigKey<Integer> TRANSACTIONAL_ID_EXPIRATION_MS = KEYS.key(
             "transactional.id.expiration.ms",
-            ConfigTypes.integer(60_000, Integer.MAX_VALUE),
+            ConfigTypes.millis(60_000, Integer.MAX_VALUE),
             "604800000",
             "How long an unused transactional id is kept while there is memory for it.");
     public static final ConfigKey<Integer> TRANSACTIONAL_ID_MIN_IDLE_MS = KEYS.key(
             "transactional.id.min.idle.ms",
-            ConfigTypes.integer(0, Integer.MAX_VALUE),
+            ConfigTypes.millis(0, Integer.MAX_VALUE),
             "900000",
             "How long an unused transactional id is kept when memory is short. If the id's transaction timeout is"
                     + " shorter, the id is kept only for that timeout.");
@@ -110,7 +111,7 @@ public final class RequestKeys {
                     + " OVERLOADED.");
     public static final ConfigKey<Integer> SLOW_REQUEST_MS = KEYS.dynamic(KEYS.key(
             "slow.request.ms",
-            ConfigTypes.integer(0, 600_000),
+            ConfigTypes.millis(0, 600_000),
             "1000",
             "Requests that take this long or longer are logged with the time spent in each stage, at most ten a"
                     + " second. 0 turns this off."));

@@ -49,12 +49,12 @@ public final class StorageKeys {
                     + " The file is a part of disk.reserve, and takes at most a quarter of it.");
     public static final ConfigKey<Integer> HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS = KEYS.key(
             "replica.high.watermark.checkpoint.interval.ms",
-            ConfigTypes.integer(10, 600_000),
+            ConfigTypes.millis(10, 600_000),
             "5000",
             "How often a broker saves the high watermarks of its partitions.");
     public static final ConfigKey<Integer> REPLICA_LAG_TIME_MAX_MS = KEYS.key(
             "replica.lag.time.max.ms",
-            ConfigTypes.integer(500, 600_000),
+            ConfigTypes.millis(500, 600_000),
             "30000",
             "How long a follower may be behind its leader before it leaves the in-sync set. Producers with acks=all"
                     + " then no longer wait for it.");
@@ -76,7 +76,7 @@ public final class StorageKeys {
                     + " limit."));
     public static final ConfigKey<Integer> LOG_CLEANER_BACKOFF_MS = KEYS.key(
             "log.cleaner.backoff.ms",
-            ConfigTypes.integer(1, Integer.MAX_VALUE),
+            ConfigTypes.millis(1, Integer.MAX_VALUE),
             "15000",
             "How long a compacting thread waits after it found nothing to do.");
     public static final ConfigKey<OptionalLong> SCRUB_BYTES_PER_SECOND = KEYS.dynamic(KEYS.key(

@@ -27,7 +27,7 @@ public final class TopicKeys {
             "How often groups and queues are measured for /metrics.");
     public static final ConfigKey<Integer> PRODUCER_ID_EXPIRATION_MS = KEYS.key(
             "producer.id.expiration.ms",
-            ConfigTypes.integer(1, Integer.MAX_VALUE),
+            ConfigTypes.millis(1, Integer.MAX_VALUE),
             "86400000",
             "How long a partition remembers a producer that appends nothing and has no open transaction. A node that"
                     + " needs the heap may forget it after 15 minutes.");

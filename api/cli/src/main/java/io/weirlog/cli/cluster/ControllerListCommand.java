@@ -1,5 +1,7 @@
 package io.weirlog.cli.cluster;
 
+import io.weirlog.common.BrokerId;
+import java.util.List;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Columns;
@@ -15,16 +17,19 @@ final class ControllerListCommand extends ClientCommand {
     public Integer call() {
         try (var client = bootstrap.client()) {
             var controllers = client.controllers().describe();
-            print(() -> text(controllers), () -> json(controllers));
+            var down = client.controllers().outOfSync();
+            print(() -> text(controllers, down), () -> json(controllers, down));
         }
         return ExitCode.OK;
     }
 
-    private static Columns<ControllerDescription> columns(ControllersDescription all) {
+    private static Columns<ControllerDescription> columns(ControllersDescription all, List<BrokerId> down) {
         return new Columns<ControllerDescription>()
                 .column("NODE", "node_id", ControllerDescription::node)
                 .column("ADDRESS", "address", ControllerDescription::address)
-                .column("ROLE", "role", one -> role(all, one))
+                .textOnly("ROLE", one -> role(all, one) + (down.contains(one.node()) && !one.joining() ? " (down)" : ""))
+                .jsonOnly("role", one -> role(all, one))
+                .jsonIfPresent("in_sync", one -> one.progress().map(_ -> !down.contains(one.node())))
                 .textOnly("LOG END", one -> one.progress().map(known -> known.matchEnd()))
                 .jsonIfPresent("match_end", one -> one.progress().map(known -> known.matchEnd()))
                 .textOnly("LAG", one -> one.progress().map(known -> known.lagEntries()))
@@ -37,8 +42,8 @@ final class ControllerListCommand extends ClientCommand {
         return controller.progress().map(known -> known.sinceLastContact().toMillis());
     }
 
-    private static String text(ControllersDescription all) {
-        var table = columns(all).table(all.controllers());
+    private static String text(ControllersDescription all, List<BrokerId> down) {
+        var table = columns(all, down).table(all.controllers());
         return "term %d, committed up to %d of %d%n%n%s".formatted(all.term(), all.commitEnd(), all.logEnd(), table);
     }
 
@@ -50,13 +55,13 @@ final class ControllerListCommand extends ClientCommand {
         return active ? "active" : "voter";
     }
 
-    private static JsonObject json(ControllersDescription all) {
+    private static JsonObject json(ControllersDescription all, List<BrokerId> down) {
         var json = new JsonObject();
         all.active().ifPresent(active -> json.addProperty("active_node_id", active.value()));
         json.addProperty("term", all.term());
         json.addProperty("log_end", all.logEnd());
         json.addProperty("commit_end", all.commitEnd());
-        json.add("controllers", columns(all).array(all.controllers()));
+        json.add("controllers", columns(all, down).array(all.controllers()));
         return json;
     }
 }

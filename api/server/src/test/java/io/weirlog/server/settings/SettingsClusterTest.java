@@ -14,6 +14,7 @@ import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.BrokerId;
 import io.weirlog.server.config.NodeKeys;
+import io.weirlog.server.config.RequestKeys;
 import io.weirlog.server.config.SecurityKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.TopicKeys;
@@ -126,6 +127,19 @@ class SettingsClusterTest {
             try (var client = ann.get().build()) {
                 assertEquals(List.of(), client.admin().listTopics());
             }
+        }
+    }
+
+    @Test
+    void aKeyWithAUnitInItsNameAlsoTakesOtherUnits() throws Exception {
+        try (var node = NodeSetup.in(folder)
+                .with(RequestKeys.OFFSETS_RETENTION_MINUTES, "2d")
+                .start()) {
+            var settings = node.client().settings();
+            settings.set(Map.of("slow.request.ms", "2s"));
+            assertEquals("2000 CLUSTER", value(settings, "slow.request.ms"));
+            var refused = assertThrows(WeirlogException.class, () -> settings.set(Map.of("slow.request.ms", "1h")));
+            assertTrue(refused.toString().contains("from 0ms to 10m"), refused::toString);
         }
     }
 

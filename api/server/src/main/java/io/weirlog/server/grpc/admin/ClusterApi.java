@@ -209,7 +209,7 @@ public final class ClusterApi {
                 .setAddress(TopicLookup.clientAddress(broker))
                 .setRack(broker.rack().orElse(""))
                 .setFenced(broker.fenced())
-                .setDraining(broker.draining())
+                .setDraining(broker.isDrainingInService())
                 .setCordoned(broker.isCordoned())
                 .setBrokerEpoch(broker.epoch().value())
                 .setInternalAddress(internal == null ? "" : internal.toString())
@@ -294,7 +294,7 @@ public final class ClusterApi {
                 .addAllUnavailable(named(image, check.unavailable(), PARTITIONS_NAMED_MAX))
                 .addAllUnderMinInSync(named(image, check.underMinInSync(), PARTITIONS_NAMED_MAX))
                 .setLeadershipsToMove(LeadershipsToMove.of(image, broker.id()))
-                .setDraining(broker.draining())
+                .setDraining(broker.isDrainingInService())
                 .setFenced(broker.fenced())
                 .setMetadataIndex(image.index())
                 .build();

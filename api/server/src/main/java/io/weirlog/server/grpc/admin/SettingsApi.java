@@ -1,5 +1,6 @@
 package io.weirlog.server.grpc.admin;
 
+import io.weirlog.server.config.KeyRules;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.SafeText;
 import io.weirlog.metadata.MetadataClient;
@@ -89,10 +90,12 @@ public final class SettingsApi {
                         request.getSetMap().keySet().stream().filter(RetiredKeys::contains),
                         request.getUnsetList().stream().filter(SafeDefaults.KEY::equals))
                 .collect(Collectors.toCollection(TreeSet::new));
+        var rest = request.toBuilder();
+        request.getSetMap().forEach((key, value) -> rest.putSet(key, KeyRules.storable(key, value)));
         if (ignored.isEmpty()) {
-            return change(request);
+            return change(rest.build());
         }
-        var rest = request.toBuilder().clearUnset();
+        rest.clearUnset();
         ignored.forEach(rest::removeSet);
         request.getUnsetList().stream().filter(key -> !ignored.contains(key)).forEach(rest::addUnset);
         var notices = ignored.stream().map(RetiredKeys::notice).toList();

@@ -65,6 +65,8 @@ function options({lines, unit}) {
   };
 }
 
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => dispatchEvent(new Event('scheme')));
+
 class Chart extends Component {
   /** @type {{pointed?: number | null}} the index under the cursor */
   state = {};

@@ -13,6 +13,9 @@ import {groupsBehind} from './lags.js';
 import {rebalance} from './rebalance.js';
 import {drain} from './leaders.js';
 
+/** A controller that hangs must not hold up the list of brokers. */
+const QUORUM_MILLIS_MAX = 3000;
+
 export const figure = (title, value, more) => div({class: 'figure'}, span({class: 'faint'}, title), strong(value),
   more && span({class: 'faint'}, more));
 
@@ -32,8 +35,8 @@ const traffic = ({sum = {}, total = 0}) => {
 
 export const part = (title, ...content) => section(h2(title), ...content);
 
-export const state = broker => broker.draining ? span({class: 'tag warn'}, 'draining')
-  : broker.fenced ? span({class: 'tag bad'}, 'fenced') : span({class: 'tag good'}, 'online');
+export const state = broker => broker.fenced ? span({class: 'tag bad'}, 'down')
+  : broker.draining ? span({class: 'tag warn'}, 'draining') : span({class: 'tag good'}, 'online');
 
 /** @type {(brokerOrDisk: {cordoned?: boolean, evacuating?: boolean}) => unknown} */
 export const cordon = ({cordoned, evacuating}) => (cordoned || evacuating)
@@ -41,7 +44,7 @@ export const cordon = ({cordoned, evacuating}) => (cordoned || evacuating)
 
 const named = ({broker_id: id = 0}) => a({href: link('cluster', id)}, `Broker ${id}`);
 
-export const drainButton = broker => button({
+export const drainButton = broker => !broker.fenced && button({
   type: 'button', 'aria-label': (broker.draining ? 'Stop draining broker ' : 'Move leaders away from broker ') + (broker.broker_id ?? 0),
   onClick: () => drain(broker)}, broker.draining ? 'Stop draining' : 'Move leaders away');
 
@@ -59,13 +62,20 @@ const brokers = (cluster, versions) => table({
   ],
 });
 
+/** Only the active controller knows which of the others answer. */
+const role = (id, {active_node_id: active, controllers: members = []}) => {
+  const {joining, in_sync: inSync} = members.find(one => (one.node_id ?? 0) === id) ?? {};
+  return id === active ? span({class: 'tag good'}, 'active') : joining ? 'joining' : inSync ? 'standby'
+    : inSync === false ? span({class: 'tag bad', title: 'It does not answer, or is far behind.'}, 'down')
+      : span({class: 'tag warn'}, 'unknown');
+};
+
 const controllers = (cluster, versions) => table({
   label: 'Controllers', rows: cluster.controllers ?? [], key: one => one.node_id,
   columns: [
     {title: 'Controller', cell: one => one.node_id ?? 0},
     {title: 'Address', cell: one => one.address},
-    {title: 'Role', cell: one => (one.node_id ?? 0) === cluster.active_controller_id
-      ? span({class: 'tag good'}, 'active') : 'standby'},
+    {title: 'Role', cell: one => role(one.node_id ?? 0, cluster.quorum)},
     {title: 'Version', cell: one => versions.get(one.node_id ?? 0), wide: true},
   ],
 });
@@ -75,14 +85,15 @@ class Nodes extends Component {
   state = {versions: new Map()};
 
   load = async () => {
-    const found = await rpc('ClusterService/DescribeCluster');
+    const [found, quorum] = await Promise.all([rpc('ClusterService/DescribeCluster'),
+      may('DESCRIBE') && rpc('QuorumService/DescribeQuorum', {}, AbortSignal.timeout(QUORUM_MILLIS_MAX)).catch(() => ({}))]);
     // Each start of a broker has an epoch of its own, and may have brought another version.
     const starts = (found.brokers ?? []).map(one => one.broker_epoch).join();
     if (starts !== this.starts) {
       this.starts = starts;
       this.ask();
     }
-    return found;
+    return {...found, quorum: quorum || {}};
   };
 
   async ask() {
