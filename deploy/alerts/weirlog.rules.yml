@@ -268,6 +268,15 @@ groups:
           explain: weirlog explain cluster
           runbook: docs/runbooks/certificates.md
 
+      - alert: WeirlogTokenEndsSoon
+        expr: weirlog_access_tokens_due > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'clients of node {{ $labels.node }} use {{ $value }} tokens that are near their end'
+          explain: weirlog explain cluster
+          runbook: docs/runbooks/certificates.md
+
       - alert: WeirlogCertificateNotTakenIntoUse
         expr: increase(weirlog_tls_reloads_total{result="failed"}[1h]) > 0
         labels: {severity: warning}

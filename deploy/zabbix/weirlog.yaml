@@ -469,6 +469,26 @@ zabbix_export:
               priority: WARNING
               description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/certificates.md'
               tags: [{tag: alert, value: WeirlogCertificateEndsSoon}]
+        - uuid: 884d076c8dfe496ab54a149c8fa5bf5c
+          name: 'Tokens in use that are due for renewal'
+          key: weirlog.tokens.due
+          type: DEPENDENT
+          delay: '0'
+          value_type: FLOAT
+          master_item: {key: weirlog.metrics}
+          preprocessing:
+            - type: PROMETHEUS_PATTERN
+              parameters: ['weirlog_access_tokens_due', function, 'sum']
+              error_handler: CUSTOM_VALUE
+              error_handler_params: '0'
+          tags: [{tag: component, value: security}]
+          triggers:
+            - uuid: 98b7196917c24d1595f2e640e1b97b70
+              name: 'Weirlog: a token in use is near its end'
+              expression: 'min(/Weirlog by HTTP/weirlog.tokens.due,5m)>0'
+              priority: WARNING
+              description: 'To see the cause: weirlog explain cluster. What to do: docs/runbooks/certificates.md'
+              tags: [{tag: alert, value: WeirlogTokenEndsSoon}]
         - uuid: ea8b4efd3e4046d98c632dbb8b63b6ad
           name: 'Changes of TLS files that cannot be used'
           key: weirlog.tls.reloads.failed

@@ -350,6 +350,17 @@ tests:
       - expr: 'count(ALERTS{alertname="WeirlogCertificateEndsSoon",alertstate="firing"})'
         eval_time: 7m
         exp_samples: [{labels: '{}', value: 1}]
+  # A token in use becomes due.
+  - interval: 1m
+    input_series:
+      - {series: 'weirlog_access_tokens_due{instance="i1",node="1"}', values: '0 1x20'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="WeirlogTokenEndsSoon",alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="WeirlogTokenEndsSoon",alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{labels: '{}', value: 1}]
   # A new certificate does not match its key.
   - interval: 1m
     input_series:

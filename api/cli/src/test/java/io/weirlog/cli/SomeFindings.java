@@ -109,6 +109,7 @@ final class SomeFindings {
                 new ClusterFinding.Demoted(BROKER, true),
                 new ClusterFinding.OutOfService(
                         BROKER, Optional.empty(), 5, List.of(new Contact(BROKER, "n:1", "", true)), Optional.empty()),
+                new ClusterFinding.TokenEnds("0123456789abcdef", "shop", Instant.EPOCH, false),
                 new ClusterFinding.CertificateEnds(Optional.empty(), false, List.of(BROKER), Instant.EPOCH, false),
                 new ClusterFinding.ReadsFail(
                         BROKER, List.of(partition), "java.io.IOException: Operation not permitted"),

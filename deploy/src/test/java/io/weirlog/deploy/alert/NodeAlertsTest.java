@@ -10,13 +10,25 @@ import io.weirlog.client.ProducerRecord;
 import io.weirlog.client.QueueSettings;
 import io.weirlog.client.SeekTo;
 import io.weirlog.client.StartAt;
+import io.weirlog.client.WeirlogClient;
 import io.weirlog.deploy.Ballast;
 import io.weirlog.deploy.Command;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
+import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.metadata.access.SecretBytes;
+import io.weirlog.metadata.codec.AccessCodec;
+import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.inspect.SoleVoter;
+import io.weirlog.server.security.BrokerAuthenticator;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AlterSiteRequest;
+import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.DescribeClusterRequest;
+import io.weirlog.v1.ImportAccessRequest;
 import io.weirlog.v1.SchemaDefinition;
+import io.weirlog.v1.SiteRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,6 +211,38 @@ class NodeAlertsTest implements Watched {
                         "WEIRLOG_TLS_KEY=" + tls.resolve(host + ".key")));
         prometheus().awaitValue("weirlog_tls_reloads_total");
         Files.writeString(tls.resolve(host + ".key"), "no key");
+    }
+
+    /// Only a standby takes a token that was created in the past.
+    @Fires("WeirlogTokenEndsSoon")
+    void aProgramKeepsItsTokenForEightyDays() {
+        var text = "wlt_a-token-from-eighty-days-ago";
+        var now = Instant.now();
+        var token = new AccessToken(
+                        "shop", SecretBytes.of(BrokerAuthenticator.hash(text)), now.plus(Duration.ofDays(10)), "")
+                .createdAt(now.minus(Duration.ofDays(80)));
+        var follow = new AccessRequest.Follow(0, List.of(new AccessRequest.CreateToken(token)), List.of(), List.of());
+        try (var client = cluster.client();
+                var shop = WeirlogClient.builder()
+                        .bootstrap(cluster.addresses())
+                        .token(text)
+                        .build()) {
+            var calls = client.calls();
+            var known = calls.call(
+                    ClusterServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance());
+            var site = known.getSite().toBuilder()
+                    .setRole(SiteRole.SITE_ROLE_STANDBY)
+                    .setPair(known.getClusterIdentity());
+            calls.call(
+                    ClusterServiceGrpc.getAlterSiteMethod(),
+                    AlterSiteRequest.newBuilder().setSite(site).build());
+            calls.call(
+                    AccessServiceGrpc.getImportAccessMethod(),
+                    ImportAccessRequest.newBuilder()
+                            .setChanges(AccessCodec.bytes(follow))
+                            .build());
+            shop.admin().listTopics();
+        }
     }
 
     @Fires("WeirlogSchemaRegistryFills")

@@ -81,6 +81,10 @@ final class WatchedCluster implements AutoCloseable {
         return servers.run(id);
     }
 
+    List<String> addresses() {
+        return servers.addresses();
+    }
+
     WeirlogClient client() {
         return WeirlogClient.builder().bootstrap(servers.addresses()).build();
     }

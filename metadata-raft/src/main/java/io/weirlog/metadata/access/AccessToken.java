@@ -11,7 +11,9 @@ import java.util.HexFormat;
 /// @param expiresAt in whole milliseconds
 /// @param description the token's purpose; may be empty
 /// @param selfIssued whether the user created the token, in which case a password change revokes it
-public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued)
+/// @param lifetimeMillis the time from the token's creation to its end; 0 if it was not recorded
+public record AccessToken(
+        String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued, long lifetimeMillis)
         implements AccessEntry {
     public static final int HASH_BYTES = 32;
 
@@ -23,9 +25,18 @@ public record AccessToken(String user, SecretBytes sha256, Instant expiresAt, St
         expiresAt = expiresAt.truncatedTo(ChronoUnit.MILLIS);
     }
 
+    public AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description, boolean selfIssued) {
+        this(user, sha256, expiresAt, description, selfIssued, 0);
+    }
+
     /// A token that an administrator has created.
     public AccessToken(String user, SecretBytes sha256, Instant expiresAt, String description) {
         this(user, sha256, expiresAt, description, false);
+    }
+
+    public AccessToken createdAt(Instant now) {
+        long millis = Math.max(1, now.until(expiresAt, ChronoUnit.MILLIS));
+        return new AccessToken(user, sha256, expiresAt, description, selfIssued, millis);
     }
 
     /// Returns the id by which the token is looked up and revoked. It derives from the hash, so the token's text is

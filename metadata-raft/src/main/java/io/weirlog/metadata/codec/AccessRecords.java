@@ -119,6 +119,7 @@ final class AccessRecords {
                 .setExpiresAtMs(token.expiresAt().toEpochMilli())
                 .setDescription(token.description())
                 .setSelfIssued(token.selfIssued())
+                .setLifetimeMs(token.lifetimeMillis())
                 .build();
     }
 
@@ -128,7 +129,8 @@ final class AccessRecords {
                 secret(record.getSha256()),
                 Instant.ofEpochMilli(record.getExpiresAtMs()),
                 record.getDescription(),
-                record.getSelfIssued());
+                record.getSelfIssued(),
+                record.getLifetimeMs());
     }
 
     static RoleGrantRecord record(RoleGrant grant) {

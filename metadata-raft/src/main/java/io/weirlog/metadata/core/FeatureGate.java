@@ -156,6 +156,9 @@ public final class FeatureGate {
     private static Feature feature(AccessRequest request) {
         return switch (request) {
             case AccessRequest.AlterUser _, AccessRequest.DeleteUser _, AccessRequest.RevokeToken _ -> Feature.ACCESS;
+            case AccessRequest.CreateToken(var token) when token.lifetimeMillis() != 0 -> Feature.TOKEN_LIFETIMES;
+            case AccessRequest.CreateOwnToken(var token, var _)
+            when token.lifetimeMillis() != 0 -> Feature.TOKEN_LIFETIMES;
             case AccessRequest.CreateToken(var token) -> token.selfIssued() ? Feature.SELF_SERVICE : Feature.ACCESS;
             // An older voter would read a role's rule as one for the user of that name.
             case AccessRequest.AlterRules(var remove, var add) ->

@@ -1,8 +1,8 @@
 package io.weirlog.server.config;
 
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// The keys for the controllers, the detection of failures, and the choice of leaders.
 public final class ControllerKeys {

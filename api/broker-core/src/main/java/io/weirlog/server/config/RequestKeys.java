@@ -1,12 +1,12 @@
 package io.weirlog.server.config;
 
-import java.util.concurrent.TimeUnit;
 import static io.weirlog.server.config.KeyList.GIB;
 import static io.weirlog.server.config.KeyList.MIB;
 
 import io.weirlog.common.Durability;
 import io.weirlog.memory.FixedPool;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /// The keys for serving requests: their limits, their coordinators, and logging.
 public final class RequestKeys {

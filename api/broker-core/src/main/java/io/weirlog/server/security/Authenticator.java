@@ -1,12 +1,14 @@
 package io.weirlog.server.security;
 
 import io.weirlog.metadata.access.AccessImage;
+import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.access.ScramMechanism;
 import io.weirlog.metadata.access.SecretBytes;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.server.request.ClientIdentity.Principal;
 import io.weirlog.wire.ScramKeys;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// Identifies clients. Thread-safe; each call does bounded work. It exists in every `auth.mode`, so clients can log in
@@ -58,6 +60,14 @@ public interface Authenticator {
 
     /// @param bearer a token that Weirlog gave out, or a JWT of the configured issuer
     Login token(String bearer) throws LoginRefused;
+
+    /// Notes that an open stream or connection still relies on this login.
+    default void stillUses(Login login) {}
+
+    /// Returns the stored tokens that are in use here and near their end, the first to end first.
+    default List<AccessToken> dueTokens() {
+        return List.of();
+    }
 
     /// Validates the name of a user whom Weirlog has not authenticated by its own passwords or tokens.
     default void checkName(String user) throws LoginRefused {}

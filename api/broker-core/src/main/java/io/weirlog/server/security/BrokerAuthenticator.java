@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -34,6 +35,7 @@ public final class BrokerAuthenticator implements Authenticator {
     private final PlainPasswords plain;
     private final SessionTokens sessions;
     private final JwtAuthenticator issued;
+    private final TokenUses uses;
 
     /// @param adminToken supplies the current hash of a super user's token that the metadata do not have
     public BrokerAuthenticator(
@@ -48,6 +50,7 @@ public final class BrokerAuthenticator implements Authenticator {
         this.known = new KnownPasswords(access);
         this.plain = new PlainPasswords(known);
         this.sessions = new SessionTokens(access, clock);
+        this.uses = new TokenUses(access, clock);
         this.issued = new JwtAuthenticator(config.oidc(), access, clock);
     }
 
@@ -131,17 +134,29 @@ public final class BrokerAuthenticator implements Authenticator {
             if (config.oidc().isEmpty()) {
                 throw new LoginRefused("this cluster takes no tokens of an OpenID provider (auth.oidc.issuer)");
             }
-            var login = issued.check(bearer, HexFormat.of().formatHex(hash));
-            checkName(login.user().name());
-            return login;
+            var issuedLogin = issued.check(bearer, HexFormat.of().formatHex(hash));
+            checkName(issuedLogin.user().name());
+            return issuedLogin;
         }
-        return access.get()
+        var login = access.get()
                 .token(AccessToken.idOf(hash))
                 .filter(token ->
                         token.sha256().isEqualTo(hash) && clock.instant().isBefore(token.expiresAt()))
                 .map(token ->
                         new Login(new Principal.User(token.user(), LoginMethod.TOKEN), Optional.of(token.expiresAt())))
                 .orElseThrow(BrokerAuthenticator::unknownToken);
+        uses.record(login);
+        return login;
+    }
+
+    @Override
+    public void stillUses(Login login) {
+        uses.record(login);
+    }
+
+    @Override
+    public List<AccessToken> dueTokens() {
+        return uses.due();
     }
 
     /// Refuses an external login as `admin`, which would share the admin's producer ids and tokens.

@@ -1,12 +1,12 @@
 package io.weirlog.cli.cluster;
 
-import io.weirlog.common.BrokerId;
-import java.util.List;
 import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.client.ControllerDescription;
 import io.weirlog.client.ControllersDescription;
+import io.weirlog.common.BrokerId;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -27,7 +27,8 @@ final class ControllerListCommand extends ClientCommand {
         return new Columns<ControllerDescription>()
                 .column("NODE", "node_id", ControllerDescription::node)
                 .column("ADDRESS", "address", ControllerDescription::address)
-                .textOnly("ROLE", one -> role(all, one) + (down.contains(one.node()) && !one.joining() ? " (down)" : ""))
+                .textOnly(
+                        "ROLE", one -> role(all, one) + (down.contains(one.node()) && !one.joining() ? " (down)" : ""))
                 .jsonOnly("role", one -> role(all, one))
                 .jsonIfPresent("in_sync", one -> one.progress().map(_ -> !down.contains(one.node())))
                 .textOnly("LOG END", one -> one.progress().map(known -> known.matchEnd()))

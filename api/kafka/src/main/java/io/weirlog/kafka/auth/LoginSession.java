@@ -180,6 +180,7 @@ public final class LoginSession {
         if (login.proof().replaced().getAsBoolean()) {
             throw new InvalidRequestException("its token was replaced");
         }
+        dependencies.logins().stillUses(login.proof().login());
         var access = dependencies.access().get();
         if (access == login.access()) {
             return; // The access metadata is unchanged, which is the usual case.

@@ -70,6 +70,7 @@ public final class ClusterCauses {
                 .ifPresent(findings::add);
         VitalCauses.versions(snapshot.nodes()).ifPresent(findings::add);
         findings.addAll(TlsCauses.certificates(snapshot, now));
+        findings.addAll(TokenCauses.of(snapshot, now));
         TlsCauses.of(snapshot).ifPresent(findings::add);
         return findings;
     }
@@ -146,6 +147,7 @@ public final class ClusterCauses {
                     ClusterFinding.SilentControllers _,
                     ClusterFinding.VersionsDiffer _,
                     ClusterFinding.CertificateEnds _,
+                    ClusterFinding.TokenEnds _,
                     ClusterFinding.PlaintextAccepted _ -> Optional.empty();
             case ClusterFinding.ReadsFail one -> Optional.of(one.broker());
             case ClusterFinding.DirectoryFills one -> Optional.of(one.broker());

@@ -1,6 +1,7 @@
 package io.weirlog.server.status;
 
 import io.weirlog.internal.v1.SetupReport;
+import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.ListenerNames;
 import io.weirlog.server.config.ListenerConfig;
@@ -13,14 +14,23 @@ import io.weirlog.server.security.SecretFiles;
 import io.weirlog.server.security.TokenFiles;
 import io.weirlog.server.tls.NodeTls;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Describes a node's setup for the health check: its shared settings, its exposed secrets, its ending
-/// certificates, and its ports for clients.
+/// certificates and tokens, and its ports for clients.
 ///
 /// @param schemas the advertised address of the schema registry, if the node has one
-public record SetupReporter(LiveConfig live, NodeTls tls, TokenFiles tokens, Optional<Endpoint> schemas) {
+public record SetupReporter(
+        LiveConfig live,
+        NodeTls tls,
+        TokenFiles tokens,
+        Optional<Endpoint> schemas,
+        Supplier<List<AccessToken>> dueTokens) {
+    public static final int TOKENS_MAX = 20;
+
     /// Blocks while it reads the permissions of files.
     public SetupReport report() {
         var config = live.current();
@@ -31,6 +41,7 @@ public record SetupReporter(LiveConfig live, NodeTls tls, TokenFiles tokens, Opt
         if (!config.is(Role.BROKER)) {
             return report.build();
         }
+        dueTokens.get().stream().limit(TOKENS_MAX).forEach(token -> report.addDueTokenIds(token.id()));
         // The paths of these files may differ between nodes, but not their contents.
         report.putSharedSettings(SecurityKeys.AUTH_ADMIN_TOKEN_FILE.name(), adminToken());
         if (tls.mode() != TlsMode.OFF) {

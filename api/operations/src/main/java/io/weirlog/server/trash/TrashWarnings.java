@@ -33,8 +33,9 @@ public record TrashWarnings(TrashHolders holders) {
         if (0 < keepMillis
                 && keepMillis < SOON_MILLIS
                 && keepMillis != image.trash().keepMillis()) {
-            warnings.add("the trash would keep deletions for only %s milliseconds: for longer, give a unit, such as 12h or 7d"
-                    .formatted(keepMillis));
+            warnings.add(
+                    "the trash would keep deletions for only %s milliseconds: for longer, give a unit, such as 12h or 7d"
+                            .formatted(keepMillis));
         }
         if (isShorter) {
             var survey = TrashSurvey.take(holders, image, "", _ -> true, true);

@@ -6,6 +6,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.memory.FixedPool;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.AccessToken;
 import io.weirlog.metadata.image.Endpoint;
 import io.weirlog.server.BuildInfo;
 import io.weirlog.server.ListenerNames;
@@ -122,7 +123,10 @@ public final class Node implements AutoCloseable {
             watch(metadata.failure());
             var offered = new ArrayList<>(metadata.services());
             offered.add(metadata.settings()::definition);
-            var setup = new SetupReporter(live, tls, tokens, http.schemasEndpoint());
+            var setup = new SetupReporter(live, tls, tokens, http.schemasEndpoint(), this::dueTokens);
+            Gauge.builder("weirlog.access.tokens.due", () -> dueTokens().size())
+                    .description("Tokens that this node's clients use, and that are near their end or past it")
+                    .register(meters.registry());
             var api = new NodeApi(identity, tls, config, consoleAddress().orElse(""), setup::report, account);
             offered.add(api::definition);
             internal = resources.opened(listen(config, memory, tls, offered, executor));
@@ -176,6 +180,10 @@ public final class Node implements AutoCloseable {
             resources.close();
             throw e;
         }
+    }
+
+    private List<AccessToken> dueTokens() {
+        return access.get().map(control -> control.authenticator().dueTokens()).orElse(List.of());
     }
 
     /// The installer and an operator ask the probe long before they read the log.

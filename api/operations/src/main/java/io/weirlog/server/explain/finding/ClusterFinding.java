@@ -135,6 +135,8 @@ public sealed interface ClusterFinding extends Finding {
             Optional<String> listener, boolean isAuthority, List<BrokerId> nodes, Instant end, boolean hasEnded)
             implements ClusterFinding {}
 
+    public record TokenEnds(String id, String user, Instant end, boolean hasEnded) implements ClusterFinding {}
+
     /// @param reason the error of the first partition
     public record ReadsFail(BrokerId broker, List<PartitionName> partitions, String reason) implements ClusterFinding {}
 

@@ -170,6 +170,7 @@ public final class ClusterTexts {
                         List.of("weirlog cluster upgrade --dry-run"),
                         Map.of());
             case ClusterFinding.PlaintextAccepted one -> TlsTexts.text(one);
+            case ClusterFinding.TokenEnds one -> TlsTexts.text(one);
             case ClusterFinding.CertificateEnds one -> TlsTexts.text(one);
             case ClusterFinding.ReadsFail one -> DamageTexts.of(one);
             case ClusterFinding.Needed needed -> needed(needed);

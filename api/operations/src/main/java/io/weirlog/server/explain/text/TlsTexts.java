@@ -1,12 +1,14 @@
 package io.weirlog.server.explain.text;
 
+import io.weirlog.common.ShellCommand;
 import io.weirlog.server.explain.finding.ClusterFinding;
 import io.weirlog.v1.FindingKind;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The texts for a transitional `tls.mode`, and for certificates near their end.
+/// The texts for a transitional `tls.mode`, and for certificates and tokens near their end.
 final class TlsTexts {
     private TlsTexts() {}
 
@@ -28,6 +30,18 @@ final class TlsTexts {
                 "New connections that rely on an expired certificate are refused.",
                 remedy + " No restart is needed: see docs/runbooks/certificates.md.",
                 List.of(),
+                Map.of());
+    }
+
+    static FindingText text(ClusterFinding.TokenEnds one) {
+        return new FindingText(
+                FindingKind.FINDING_KIND_TOKEN_ENDS,
+                "The token " + one.id() + " of " + one.user()
+                        + (one.hasEnded() ? " was in use, and expired at " : " is in use, and expires at ")
+                        + one.end().truncatedTo(ChronoUnit.SECONDS) + ".",
+                "Programs with an expired token are refused.",
+                "Create a new token, give it to the programs, and then revoke this one.",
+                List.of(ShellCommand.format("weirlog token create %s", one.user())),
                 Map.of());
     }
 

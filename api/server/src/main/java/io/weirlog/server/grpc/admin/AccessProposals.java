@@ -8,6 +8,7 @@ import io.weirlog.metadata.command.AccessRequest;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.command.RequestId;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.core.MetadataMachine;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.grpc.auth.AccessControl;
@@ -88,7 +89,20 @@ final class AccessProposals {
     <R> CompletableFuture<R> proposeInPlaceOf(
             Optional<AccessToken> expired, ByteString requestId, AccessRequest request, LongFunction<R> answer) {
         var id = MetadataRequests.id(requestId); // The id depends on the caller, known only on this thread.
-        return evict(expired).thenCompose(_ -> propose(id, request, answer));
+        return evict(expired).thenCompose(_ -> propose(id, withLifetime(request), answer));
+    }
+
+    private AccessRequest withLifetime(AccessRequest request) {
+        var now = access.clock().instant();
+        if (!Feature.TOKEN_LIFETIMES.isIn(metadata.image().featureLevel())) {
+            return request;
+        }
+        if (request instanceof AccessRequest.CreateOwnToken(var token, var loginKey)) {
+            return new AccessRequest.CreateOwnToken(token.createdAt(now), loginKey);
+        }
+        return request instanceof AccessRequest.CreateToken(var token)
+                ? new AccessRequest.CreateToken(token.createdAt(now))
+                : request;
     }
 
     /// Revokes the expired token and ignores a failure: the state machine checks later whether the new token fits.

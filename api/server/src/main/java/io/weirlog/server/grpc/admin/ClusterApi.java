@@ -31,6 +31,7 @@ import io.weirlog.server.explain.SetupChecks;
 import io.weirlog.server.explain.Snapshot;
 import io.weirlog.server.explain.StrayNotices;
 import io.weirlog.server.explain.TlsCauses;
+import io.weirlog.server.explain.TokenCauses;
 import io.weirlog.server.grpc.queue.QueueServices;
 import io.weirlog.server.health.ClusterHealth;
 import io.weirlog.server.health.ClusterStateCollector;
@@ -264,6 +265,7 @@ public final class ClusterApi {
                 .addAllNotices(CutRecords.notices(snapshot))
                 .addAllNotices(LayoutNotices.ofClocks(snapshot.nodes()))
                 .addAllNotices(TlsCauses.notices(snapshot, collector.clock().instant()))
+                .addAllNotices(TokenCauses.notices(snapshot, collector.clock().instant()))
                 .addAllNotices(LayoutNotices.ofListeners(snapshot))
                 .addAllNotices(LayoutNotices.ofFeatureLevel(snapshot.image()))
                 .addAllNotices(StrayNotices.of(snapshot))

@@ -1,6 +1,5 @@
 package io.weirlog.server.grpc.admin;
 
-import io.weirlog.server.config.KeyRules;
 import io.grpc.ServerServiceDefinition;
 import io.weirlog.common.SafeText;
 import io.weirlog.metadata.MetadataClient;
@@ -10,6 +9,7 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.server.ServerProblems;
+import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.partition.TopicLookup;

@@ -95,7 +95,10 @@ final class AuthorizedStreams implements AutoCloseable {
         looks++;
         var image = authorizer.image();
         var now = clock.instant();
-        calls.forEach((call, open) -> lapse(open, image, now).ifPresent(call::end));
+        calls.forEach((call, open) -> {
+            open.callAuthorizer.authentication().login().ifPresent(authenticator::stillUses);
+            lapse(open, image, now).ifPresent(call::end);
+        });
     }
 
     /// Returns the reason why the call must end, if any.
