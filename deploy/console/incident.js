@@ -101,6 +101,9 @@ async function loseTheBroker(page) {
   await finding.waitFor().catch(async () => assert.fail(`not one finding: ${await page.locator('main').innerText()}`));
   assert.match(await finding.locator('> strong').textContent(), /Broker 3/);
   assert.doesNotMatch(await finding.getByRole('button').first().getAttribute('aria-label'), /unclean|delete/);
+  for (const name of ['Brokers', 'Controllers']) {
+    await page.getByRole('table', {name}).locator('tbody tr').nth(2).getByText('down', {exact: true}).waitFor();
+  }
   await photo('incident-broker');
   await finding.getByRole('link', {name: 'Broker 3'}).first().click();
   await page.getByRole('heading', {level: 1, name: 'Broker 3'}).waitFor();

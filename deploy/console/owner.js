@@ -166,7 +166,7 @@ const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
   await fill({Value: 'loud'});
   await press('Show the plan', dialog);
   await dialog.getByRole('alert').getByText('loud').waitFor();
-  await act({Value: 'warn', Applies: '600s'}, /for 10 minutes/, 'Change it', /is changed/, 'change-a-setting');
+  await act({Value: 'warn', Applies: '600s'}, /to warn for 10m/, 'Change it', /is changed/, 'change-a-setting');
   await page.getByRole('cell', {name: /^warn cluster, .* left/}).waitFor();
   await photo('settings');
   await go('cluster/1', 'Broker 1');
@@ -175,12 +175,29 @@ const editSettings = async (page, {act, dialog, fill, go, photo, press}) => {
   await act({Value: 'error'}, /of node 1 changes from/, 'Change it', /is changed/, 'change-a-setting');
   await page.getByRole('cell', {name: 'error node'}).waitFor();
   await press('logging.level');
-  await act({Value: ''}, /is removed/, 'Change it', /is changed/, 'change-a-setting');
+  await act({Value: ''}, /changes from error to warn/, 'Change it', /is changed/, 'change-a-setting');
   await page.getByRole('cell', {name: /^warn cluster/}).waitFor();
+
+  // An emptied temporary value uncovers the permanent one.
+  await call('SettingsService/AlterSettings', {set: {'disk.reserve': '512MiB'}});
+  await call('SettingsService/AlterSettings', {set: {'disk.reserve': '300MiB'}, ttl: '600s'});
+  await go('settings', 'Settings');
+  await press('disk.reserve');
+  await act({Value: ''}, /changes from 300MiB to 512MiB/, 'Change it', /is changed/, 'change-a-setting');
+  await page.getByRole('cell', {name: '512MiB cluster'}).waitFor();
+};
+
+/** @type {Scene} */
+const turnDark = async (page, {go}) => {
+  await go('cluster', 'Cluster');
+  const light = await page.locator('.chart canvas').first().elementHandle();
+  await page.emulateMedia({colorScheme: 'dark'});
+  await page.waitForFunction(canvas => !canvas?.isConnected && document.querySelector('.chart canvas'), light);
 };
 
 await browse(address, async (page, complaints) => {
-  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, checkAccessByAddress, findTheLastRule, editSettings]) {
+  for (const scene of [searchBackwards, keepMasks, sendExactBytes, missingThings, editRights, checkAccessByAddress, findTheLastRule,
+    editSettings, turnDark]) {
     await scene(page, person(page, address, folder));
   }
   assert.deepEqual(complaints, []);

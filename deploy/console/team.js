@@ -221,7 +221,7 @@ const registerSchemas = async (page, {act, dialog, fill, go, photo, press}) => {
   await press('Add a version');
   await fill({Text: order('{"name":"city","type":"string"}')});
   await press('Show the plan', dialog);
-  await dialog.getByRole('alert').getByText(/breaks the subject’s compatibility.*city/).waitFor();
+  await dialog.getByRole('alert').getByText(/incompatible at the level.*city/).waitFor();
   await photo('incompatible-schema');
   await act({Text: order('{"name":"city","type":"string","default":""}')}, /Update readers before writers/, 'Register it', /is version 2/,
     'add-a-version');

@@ -340,7 +340,7 @@ await browse(address, async (page, complaints) => {
   await press('Pause');
   await act({}, /No further move/, 'Pause the moves', /is paused/, 'pause-a-rebalance');
   await press('Resume');
-  await act({}, /remaining moves/, 'Resume the moves', /continues/, 'resume-a-rebalance');
+  await act({}, /remaining moves/, 'Resume the moves', /is running/, 'resume-a-rebalance');
   await page.getByText(/moves? done/).waitFor();
   await photo('rebalance');
   await press('Cancel');

@@ -1,6 +1,7 @@
 package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Path;
@@ -38,6 +39,10 @@ class ConsoleOwnersTest {
                         "two clicks lead to the record, and the killed broker is one finding",
                         browser.success(420).getLast());
             }
+            var controllers = Command.run(
+                            "controller", "list", "-b", servers.addresses().getFirst())
+                    .success();
+            assertTrue(controllers.toString().contains("voter (down)"), controllers::toString);
         }
         ConsolePictures.assertTaken(pictures, ConsolePictures.OF_THE_INCIDENT);
     }

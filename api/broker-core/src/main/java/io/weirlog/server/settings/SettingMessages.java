@@ -17,11 +17,13 @@ import io.weirlog.v1.Setting;
 import io.weirlog.v1.SettingScope;
 import io.weirlog.v1.SettingSource;
 import io.weirlog.v1.StoredSetting;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Translates the messages of `settings.proto`.
@@ -30,6 +32,30 @@ public final class SettingMessages {
     private static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 
     private SettingMessages() {}
+
+    /// Returns the request as nodes of every version read it: with bare numbers for times, and without `revert`.
+    public static AlterSettingsRequest resolved(
+            AlterSettingsRequest request, List<SettingImage> stored, long nowMillis) {
+        if (request.hasTtl() && request.getRevertCount() > 0) {
+            throw ProblemException.invalid("`revert` cannot be combined with `ttl`");
+        }
+        var resolved = request.toBuilder().clearRevert();
+        request.getSetMap().forEach((key, value) -> resolved.putSet(key, KeyRules.storable(key, value)));
+        var scope = request.hasNodeId() ? Optional.of(node(request.getNodeId())) : Optional.empty();
+        var values = stored.stream()
+                .filter(one -> one.node().equals(scope) && !one.isExpired(nowMillis))
+                .collect(Collectors.groupingBy(SettingImage::key));
+        for (var key : request.getRevertList()) {
+            var own = values.getOrDefault(key, List.of());
+            if (own.size() > 1 && !request.containsSet(key)) {
+                // The permanent value comes first, and setting it again ends the temporary one.
+                resolved.putSet(key, own.getFirst().value());
+            } else {
+                resolved.addUnset(key);
+            }
+        }
+        return resolved.build();
+    }
 
     /// @throws ProblemException if the node's id or the time is out of range
     public static AlterSettings command(RequestId id, AlterSettingsRequest request, long nowMillis) {

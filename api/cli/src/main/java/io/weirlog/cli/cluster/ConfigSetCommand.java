@@ -5,8 +5,10 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.client.SettingsDescription;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.config.StorageKeys;
 import io.weirlog.server.config.Units;
@@ -44,7 +46,7 @@ final class ConfigSetCommand extends ClientCommand {
             description = "Return to the previous values after this time, such as 10m.")
     private Optional<Duration> time = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Only check the values.")
+    @Option(names = "--dry-run", description = "Only check the values, and show what would change.")
     private boolean dryRun;
 
     @Mixin
@@ -54,23 +56,18 @@ final class ConfigSetCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         var values = values();
         try (var client = bootstrap.client()) {
-            var notices = new ArrayList<String>();
-            var settings = target.settings(client).withNotices(notices::add);
-            var warnings = SettingWarnings.of(streams(), settings, values, List.of());
-            if (dryRun) {
-                settings.validate(values);
-                warnings.report();
-            } else {
-                var confirmed = warnings.confirm(confirmation, settings);
-                time.ifPresentOrElse(limit -> confirmed.set(values, limit), () -> confirmed.set(values));
-            }
+            var request = target.request().putAllSet(values);
+            time.ifPresent(limit -> request.setTtl(ProtoTimes.duration(limit.toMillis())));
+            var change = new SettingChange(new Plans(client.calls(), streams()), request.build());
+            var notices = dryRun ? change.check() : change.make(confirmation);
+            var effects = dryRun ? change.planned().map(List::of).orElse(notices) : notices;
             var json = new JsonObject();
             values.forEach(json::addProperty);
             var result = Json.object(dryRun ? "valid" : "set", json);
             if (!notices.isEmpty()) {
                 result.add("notices", Json.strings(notices));
             }
-            print(() -> text(values, notices, client), () -> result);
+            print(() -> text(values, effects, client), () -> result);
         }
         return ExitCode.OK;
     }

@@ -4,6 +4,7 @@ import io.weirlog.cli.support.Converters;
 import io.weirlog.client.Settings;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.common.BrokerId;
+import io.weirlog.v1.AlterSettingsRequest;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -21,6 +22,12 @@ final class ConfigTarget {
 
     Settings settings(WeirlogClient client) {
         return node().map(client.settings()::ofNode).orElseGet(client::settings);
+    }
+
+    AlterSettingsRequest.Builder request() {
+        var request = AlterSettingsRequest.newBuilder();
+        node().ifPresent(node -> request.setNodeId(node.value()));
+        return request;
     }
 
     static String text(Optional<BrokerId> node) {

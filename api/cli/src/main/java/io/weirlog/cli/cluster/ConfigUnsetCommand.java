@@ -4,10 +4,10 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.client.SettingsDescription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "unset",
-        description = "Remove values that were set at run time, so that the values they overrode apply again.")
+        description =
+                "Remove the permanent and temporary values that were set at run time, so that the values they overrode apply again.")
 final class ConfigUnsetCommand extends ClientCommand {
     @Parameters(paramLabel = "KEY", arity = "1..*", description = "A configuration key, such as logging.level.")
     private List<String> keys = List.of();
@@ -30,11 +31,8 @@ final class ConfigUnsetCommand extends ClientCommand {
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
             var stored = client.settings().describe().stored();
-            var notices = new ArrayList<String>();
-            var settings = target.settings(client).withNotices(notices::add);
-            SettingWarnings.of(streams(), settings, Map.of(), keys)
-                    .confirm(confirmation, settings)
-                    .unset(keys);
+            var request = target.request().addAllUnset(keys).build();
+            var notices = new SettingChange(new Plans(client.calls(), streams()), request).make(confirmation);
             print(() -> text(stored, notices), () -> Json.object("unset", Json.strings(keys)));
         }
         return ExitCode.OK;

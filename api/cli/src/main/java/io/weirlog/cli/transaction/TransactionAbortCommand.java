@@ -4,8 +4,11 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.WeirlogClient;
+import io.weirlog.v1.AbortTransactionRequest;
+import io.weirlog.v1.TransactionServiceGrpc;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -69,8 +72,18 @@ final class TransactionAbortCommand extends ClientCommand {
     }
 
     private void abort(WeirlogClient client, String id) throws CommandFailed {
-        confirmation.require(streams(), "Abort the open transaction of " + id + "?", "aborted");
-        client.transactions().abort(id);
+        var request =
+                AbortTransactionRequest.newBuilder().setTransactionalId(id).build();
+        var done = new Plans(client.calls(), streams())
+                .carryOut(
+                        TransactionServiceGrpc.getAbortTransactionMethod(),
+                        request,
+                        confirmation,
+                        "Abort the open transaction of " + id + "?",
+                        "aborted");
+        if (done.response().isEmpty()) {
+            throw new CommandFailed(done.report());
+        }
         print(() -> "aborted the transaction of " + id, () -> Json.object("aborted", id));
     }
 

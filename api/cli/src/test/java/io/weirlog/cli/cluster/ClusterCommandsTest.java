@@ -449,6 +449,7 @@ class ClusterCommandsTest {
         assertTrue(done("topic describe defaulted").lines().anyMatch(line -> line.matches("segment.ms +3600000 .*")));
         var followed = done("config set " + key + "=5h --dry-run");
         assertTrue(followed.contains("segment.ms becomes 18000000 for these topics: "), followed);
+        assertTrue(followed.contains(key + " changes from 1h to 5h."), followed);
         assertFalse(followed.contains("keep their"), followed);
         assertTrue(done("config set cluster.defaults=compatible").startsWith("cluster.defaults is ignored: "));
         assertTrue(

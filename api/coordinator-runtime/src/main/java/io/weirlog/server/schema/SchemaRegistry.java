@@ -307,7 +307,7 @@ public final class SchemaRegistry {
         return added;
     }
 
-    private static SchemaRefusal incompatible(CompatibilityLevel level, List<SchemaIncompatibility> found) {
+    public static SchemaRefusal incompatible(CompatibilityLevel level, List<SchemaIncompatibility> found) {
         var reasons = found.stream().map(SchemaIncompatibility::getMessage).collect(Collectors.joining(" "));
         return new SchemaRefusal(
                 SchemaRefusal.Reason.INCOMPATIBLE,

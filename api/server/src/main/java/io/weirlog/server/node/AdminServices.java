@@ -105,7 +105,7 @@ final class AdminServices implements BrokerPart {
                         Stream.of(backups.definition(status.flushes), trash.definition(), mirror.definition()))
                 .toList();
         var plans = new PlanApi(
-                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access),
+                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access, status.reports),
                 Stream.concat(others.stream(), served.stream()).toList(),
                 dry -> new AccessApi(topics, dry, propagation, broker.access, capacity, executor).definition());
         forClients =

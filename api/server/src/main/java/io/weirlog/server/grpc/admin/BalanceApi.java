@@ -108,17 +108,12 @@ public final class BalanceApi {
     }
 
     private CompletableFuture<AlterRebalanceResponse> alter(AlterRebalanceRequest request) {
-        var state = switch (request.getAction()) {
-            case REBALANCE_ACTION_PAUSE -> State.PAUSED;
-            case REBALANCE_ACTION_RESUME -> State.RUNNING;
-            case REBALANCE_ACTION_CANCEL -> State.CANCELLED;
-            case REBALANCE_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                throw ProblemException.invalid(
-                        "`action` must be pause, resume or cancel, not " + request.getActionValue());
-        };
+        var state = stateAfter(request);
         var command = new MetadataCommand.AlterRebalance(
                 MetadataRequests.id(request.getRequestId()), new RebalanceRequest.ChangeState(state));
-        var checked = state == State.CANCELLED ? checkCancel() : CompletableFuture.<Void>completedFuture(null);
+        var checked = state == State.CANCELLED
+                ? checkCancel(topics.image(), reports)
+                : CompletableFuture.<Void>completedFuture(null);
         return checked.thenComposeAsync(
                 _ -> requests.propose(
                         command,
@@ -128,9 +123,19 @@ public final class BalanceApi {
                 Context.current().fixedContextExecutor(Runnable::run));
     }
 
+    public static State stateAfter(AlterRebalanceRequest request) {
+        return switch (request.getAction()) {
+            case REBALANCE_ACTION_PAUSE -> State.PAUSED;
+            case REBALANCE_ACTION_RESUME -> State.RUNNING;
+            case REBALANCE_ACTION_CANCEL -> State.CANCELLED;
+            case REBALANCE_ACTION_UNSPECIFIED, UNRECOGNIZED ->
+                throw ProblemException.invalid(
+                        "`action` must be pause, resume or cancel, not " + request.getActionValue());
+        };
+    }
+
     /// Fails if a move in flight may have the last good copy of damaged records (L3).
-    private CompletableFuture<Void> checkCancel() {
-        var image = topics.image();
+    public static CompletableFuture<Void> checkCancel(MetadataImage image, BrokerReports reports) {
         var cancels = image.state().rebalance().stream()
                 .flatMap(rebalance -> rebalance.inFlight().stream())
                 .filter(move -> image.partition(move.partition())

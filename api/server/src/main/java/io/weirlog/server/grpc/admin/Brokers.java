@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /// Translates the numbers by which requests and responses name brokers.
-final class Brokers {
+public final class Brokers {
     private Brokers() {}
 
     /// @throws ProblemException if no such broker is registered
-    static BrokerImage require(MetadataImage image, int number) {
+    public static BrokerImage require(MetadataImage image, int number) {
         var broker = number < 0 ? Optional.<BrokerImage>empty() : image.broker(new BrokerId(number));
         return broker.orElseThrow(() -> new ProblemException(ServerProblems.unknownBroker(number)));
     }

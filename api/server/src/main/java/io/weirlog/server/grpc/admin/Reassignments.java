@@ -5,6 +5,7 @@ import io.weirlog.common.TopicPartition;
 import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataReply;
 import io.weirlog.metadata.core.ReassignmentPlan;
+import io.weirlog.metadata.image.BrokerImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.server.InternalTopicRules;
@@ -70,10 +71,15 @@ final class Reassignments {
                 if (spread.getBrokerIdsList().stream().anyMatch(id -> id < 0)) {
                     throw ProblemException.invalid("`broker_ids` are not negative");
                 }
-                var brokers = spread.getBrokerIdsList().stream()
-                        .distinct()
-                        .map(BrokerId::new)
-                        .toList();
+                var brokers = spread.getBrokerIdsCount() > 0
+                        ? spread.getBrokerIdsList().stream()
+                                .distinct()
+                                .map(BrokerId::new)
+                                .toList()
+                        : image.brokers().stream()
+                                .filter(one -> !one.fenced() && !one.draining() && !one.isCordoned())
+                                .map(BrokerImage::id)
+                                .toList();
                 var plan = ReassignmentPlan.spread(image.state(), topic, brokers);
                 yield CompletableFuture.completedFuture(answer(plan, spread.getName(), image.index()));
             }

@@ -9,7 +9,6 @@ import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.core.SafeDefaults;
 import io.weirlog.metadata.core.TrashRules;
 import io.weirlog.server.ServerProblems;
-import io.weirlog.server.config.KeyRules;
 import io.weirlog.server.config.LiveConfig;
 import io.weirlog.server.config.RetiredKeys;
 import io.weirlog.server.partition.TopicLookup;
@@ -85,17 +84,17 @@ public final class SettingsApi {
     }
 
     /// Leaves out the retired keys. Their stored values can be unset, except the one that protects topics at level 6.
-    private CompletableFuture<AlterSettingsResponse> alter(AlterSettingsRequest request) {
+    private CompletableFuture<AlterSettingsResponse> alter(AlterSettingsRequest given) {
+        var request = SettingMessages.resolved(
+                given, topics.image().state().settings(), own.clock().millis());
         var ignored = Stream.concat(
                         request.getSetMap().keySet().stream().filter(RetiredKeys::contains),
                         request.getUnsetList().stream().filter(SafeDefaults.KEY::equals))
                 .collect(Collectors.toCollection(TreeSet::new));
-        var rest = request.toBuilder();
-        request.getSetMap().forEach((key, value) -> rest.putSet(key, KeyRules.storable(key, value)));
         if (ignored.isEmpty()) {
-            return change(rest.build());
+            return change(request);
         }
-        rest.clearUnset();
+        var rest = request.toBuilder().clearUnset();
         ignored.forEach(rest::removeSet);
         request.getUnsetList().stream().filter(key -> !ignored.contains(key)).forEach(rest::addUnset);
         var notices = ignored.stream().map(RetiredKeys::notice).toList();

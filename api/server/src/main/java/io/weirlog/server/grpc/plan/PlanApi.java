@@ -24,6 +24,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.CallRights;
+import io.weirlog.server.status.BrokerReports;
 import io.weirlog.v1.ConfirmChangeRequest;
 import io.weirlog.v1.ConfirmChangeResponse;
 import io.weirlog.v1.PlanChangeRequest;
@@ -55,7 +56,7 @@ public final class PlanApi {
     private final NestedCalls dryCalls;
 
     /// What planners may read directly. They must check the caller's right to see it.
-    public record Broker(TopicLookup topics, LiveConfig config, AccessControl access) {}
+    public record Broker(TopicLookup topics, LiveConfig config, AccessControl access, BrokerReports reports) {}
 
     /// @param dryService creates a service whose requests have no `validate_only`, on a client that commits nothing
     public PlanApi(

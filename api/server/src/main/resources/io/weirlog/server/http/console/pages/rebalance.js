@@ -11,20 +11,11 @@ import {offers} from '../js/rights.js';
  *   slowed_bytes_per_second?: string, removed_broker_ids?: number[], trigger?: string, note?: string}} Rebalance
  */
 
-const EFFECTS = {
-  Pause: ['No further move starts. Moves in flight finish.', 'The rebalance is paused.'],
-  Resume: ['The remaining moves start.', 'The rebalance continues.'],
-  Cancel: ['Moves in flight are cancelled. Finished moves stay.', 'The rebalance is cancelled.'],
-};
-
-/** @type {(action: keyof typeof EFFECTS) => unknown} */
+/** @type {(action: 'Pause' | 'Resume' | 'Cancel') => unknown} */
 const alter = action => offers('BalanceService/AlterRebalance', 'ALTER') && button({type: 'button', onClick: () => act({
   title: `${action} the rebalance`, verb: `${action} the moves`,
-  plan: async () => p(EFFECTS[action][0], ' No record is deleted, and clients keep working.'),
-  apply: async () => {
-    await rpc('BalanceService/AlterRebalance', {action: 'REBALANCE_ACTION_' + action.toUpperCase()});
-    return EFFECTS[action][1];
-  },
+  call: 'BalanceService/AlterRebalance',
+  request: () => ({action: 'REBALANCE_ACTION_' + action.toUpperCase()}),
 })}, action);
 
 /** @type {(answer: {rebalance?: Rebalance}) => unknown} */

@@ -1,12 +1,12 @@
 // The settings of the cluster, and those of one node.
-import {Component, a, button, code, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
+import {Component, a, button, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {act, choice, field} from '../js/action.js';
-import {duration, sentence, word} from '../js/format.js';
+import {duration, word} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {offers} from '../js/rights.js';
 import {table} from '../js/table.js';
-import {missingUnit, withUnit} from './effects.js';
+import {withUnit} from './effects.js';
 
 /** @typedef {{value?: string, source: string, expire_time?: string}} Value */
 /** @typedef {{key: string, values?: Value[], scope: string, hidden?: boolean, description: string, allowed_values?: string}} Setting */
@@ -32,31 +32,16 @@ function alter(node, setting) {
   const {key, values, description, allowed_values: allowed = 'text'} = setting;
   const where = node === undefined ? 'the cluster' : `node ${node}`;
   /** @param {{value: string, ttl: string}} entries */
-  const request = ({value, ttl}) => ({node_id: node, ...value === '' ? {unset: [key]} : {set: {[key]: value}, ttl: ttl || undefined}});
-  let hasWarned = false;
+  const request = ({value, ttl}) => ({node_id: node, ...value === '' ? {revert: [key]} : {set: {[key]: value}, ttl: ttl || undefined}});
   act({
     title: `${key} of ${where}`,
     verb: 'Change it',
     initial: {value: values?.[0].value ?? '', ttl: ''},
     fields: (entries, set) => div(p(description),
-      field('Value', entries.value, value => set({value}), {autofocus: true, hint: `It takes ${allowed}. Empty: unset it.`}),
+      field('Value', entries.value, value => set({value}), {autofocus: true, hint: `It takes ${allowed}. Empty: remove this value.`}),
       entries.value !== '' && choice('Applies', entries.ttl, ttl => set({ttl}), DURATIONS)),
-    plan: async entries => {
-      const {notices = [], warnings = []} = await rpc('SettingsService/AlterSettings',
-        {...request(entries), validate_only: true, with_warnings: true});
-      hasWarned = warnings.length > 0;
-      return div(
-        entries.value === '' ? p(`Any value that was set at run time for ${where} is removed. Now in effect: `, shown(setting))
-          : p(code(key), ` of ${where} changes from `, shown(setting), ' to ', withUnit(key, entries.value),
-            `, ${Object.fromEntries(DURATIONS)[entries.ttl]}.`),
-        missingUnit(key, entries.value),
-        notices.map((/** @type {string} */ text) => p({class: 'notice'}, sentence(text))),
-        warnings.map((/** @type {string} */ text) => p({class: 'notice warn'}, sentence(text))));
-    },
-    apply: async entries => {
-      await rpc('SettingsService/AlterSettings', {...request(entries), accept_loss: hasWarned});
-      return `${key} is changed.`;
-    },
+    call: 'SettingsService/AlterSettings',
+    request,
   });
 }
 

@@ -75,7 +75,7 @@ class Partitions extends Component {
     return div(
       div({class: 'actions'},
         offers('AdminService/ElectLeaders', 'ALTER')
-          && button({type: 'button', onClick: () => restoreLeaders(topic.name)}, 'Move leaders back'),
+          && button({type: 'button', onClick: () => restoreLeaders(topic)}, 'Move leaders back'),
         offers('AdminService/AlterReassignments', 'ALTER')
           && button({type: 'button', onClick: () => spread(topic.name)}, 'Spread replicas'),
         serves('AdminService/CreatePartitions') && topic.may('ALTER') && !isInternal(topic)

@@ -1,13 +1,12 @@
 // Lists transactions, beginning with those that block readers.
 // @ts-nocheck
 import {a, button, code, div, h, h1, header, link, p, span} from '../js/dom.js';
-import {all, explain, rpc, serves} from '../js/api.js';
-import {ago, duration, plural, seconds, word} from '../js/format.js';
+import {all, serves} from '../js/api.js';
+import {ago, plural, word} from '../js/format.js';
 import {Live, missing, none, nothing, perhapsMore} from '../js/live.js';
 import {may, rightsTo} from '../js/rights.js';
 import {table} from '../js/table.js';
 import {act} from '../js/action.js';
-import {findings} from '../js/findings.js';
 
 const UNDER_WAY = ['open', 'committing', 'aborting'];
 
@@ -17,26 +16,12 @@ const isUnderWay = one => UNDER_WAY.includes(stateOf(one));
 /** The broker makes a transaction for each call of Write. These matter only while they are under way. */
 const isRoutine = one => one.transactional_id.startsWith('__write-') && !isUnderWay(one);
 
-const describe = async id => {
-  const [about, {findings: list}] = await Promise.all(
-    [rpc('TransactionService/DescribeTransaction', {transactional_id: id}), explain('transaction', id)]);
-  const partitions = (about.partitions ?? []).map(topic => `${topic.topic} ${(topic.partitions ?? []).join(', ')}`);
-  return div(
-    p('Partitions: ', partitions.join('; ') || 'none'),
-    about.aborted_within && p('It is aborted automatically within ', duration(seconds(about.aborted_within)), '.'),
-    list.length > 0 && findings(list));
-};
-
 const abort = one => act({
   title: `Abort the transaction of ${one.transactional_id}`,
   verb: 'Abort it',
   danger: true,
-  plan: async () => div(await describe(one.transactional_id),
-    p('Everything it wrote stays invisible to read_committed consumers. Its producer’s next request fails.')),
-  apply: async () => {
-    await rpc('TransactionService/AbortTransaction', {transactional_id: one.transactional_id});
-    return 'It is being aborted.';
-  },
+  call: 'TransactionService/AbortTransaction',
+  request: () => ({transactional_id: one.transactional_id, producer_epoch: one.producer_epoch ?? 0}),
 });
 
 const columns = rights => [
