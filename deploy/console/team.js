@@ -160,7 +160,7 @@ const seeOnlyWhatIsAllowed = async (page, {go, photo}) => {
 const changeRetention = async (page, {act, dialog, fill, go, photo, press}) => {
   await go('topics', 'Topics');
   await press('Create a topic');
-  await act({Name: 'shop-orders', Partitions: '1', Configs: 'segment.bytes=64MiB'}, '67108864 (64.0 MiB)', 'Create it', /was created/,
+  await act({Name: 'shop-orders', Partitions: '1', Configs: 'segment.bytes=64MiB'}, '64MiB', 'Create it', /was created/,
     'create-with-units');
   const timestamp = new Date(Date.now() - 3600000).toISOString();
   await call(page, 'topics/shop-orders/records', {records: Array(200).fill({value: 'a lamp', timestamp})});

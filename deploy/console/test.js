@@ -201,7 +201,7 @@ await browse(address, async (page, complaints) => {
   await page.getByText('cleanup.policy', {exact: true}).waitFor({state: 'detached'});
   await photo('configs');
   await press('retention.ms');
-  await act({Value: '1h'}, '3600000 (1 h)', 'Change it', /is changed/, 'alter-a-config');
+  await act({Value: '1h'}, /retention.ms1d1h/, 'Change it', /is changed/, 'alter-a-config');
 
   // A group that has read something, and is sent back.
   await call('GroupsService/CommitOffsets', {group_id: 'shipping',

@@ -11,6 +11,48 @@ const [address, folder] = process.argv.slice(2);
 mkdirSync(folder, {recursive: true});
 const call = callsTo(address);
 
+/** A plan that has become stale is replaced, and a confirmed action can no longer be cancelled. */
+async function staleAndRunningActions(page) {
+  const {dialog, fill, go, photo, press} = person(page, address, folder);
+  const write = count => call('topics/busy/records', {records: Array.from({length: count}, () => ({value: 'x'}))});
+  await call('AdminService/CreateTopic', {name: 'busy', partitions: 1});
+  await write(5);
+  await go('topics/busy', 'busy');
+  await press('Delete');
+  await dialog.waitFor();
+  await page.goBack();
+  await dialog.waitFor({state: 'detached'});
+
+  await go('topics/busy', 'busy');
+  await press('Delete');
+  await fill({'Name of the topic': 'busy'});
+  for (let presses = 0; presses < 3; presses++) {
+    await page.keyboard.press('Escape');
+  }
+  await press('Show the plan', dialog);
+  await dialog.getByText('This deletes 5 records').waitFor();
+  await write(300);
+  await press('Delete it', dialog);
+  await dialog.getByText('Nothing was done').waitFor();
+  await dialog.getByText(/This deletes 305 records.*is being written/).waitFor();
+  await photo('stale-plan');
+  await page.setViewportSize(PHONE);
+  await photo('stale-plan-phone');
+  await page.setViewportSize(WIDE);
+
+  await write(1);
+  const held = Promise.withResolvers();
+  await page.route('**/ConfirmChange', route => held.resolve(route));
+  await press('Delete it', dialog);
+  const route = await held.promise;
+  await dialog.getByRole('button', {name: 'Cancel', disabled: true}).waitFor();
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('Escape');
+  await route.continue();
+  await dialog.getByText('busy is deleted.').waitFor();
+  await press('Close', dialog);
+}
+
 await browse(address, async (page, complaints) => {
   const {act, go, photo, press} = person(page, address, folder);
   const remove = async (name, fields, plan, done) => {
@@ -25,7 +67,7 @@ await browse(address, async (page, complaints) => {
     await call('AdminService/CreateTopic', {name, partitions: 1});
     await call(`topics/${name}/records`, {records: [{value: `first of ${name}`}, {value: `second of ${name}`}]});
   }
-  await remove('orders', {}, /The trash keeps them for up to 1 d/, /is deleted/);
+  await remove('orders', {}, /The trash keeps them for up to 1d/, /is deleted/);
   await remove('secrets', {Undo: 'erase'}, /cannot be undone/, /is erased/);
   await call('AdminService/DeleteTopic', {name: 'drafts'});
   await call('AdminService/DeleteTopic', {name: 'clicks'});
@@ -41,18 +83,20 @@ await browse(address, async (page, complaints) => {
 
   // A restore that outlasts a call goes on with the next one.
   let timeouts = 0;
-  await page.route('**/RestoreTrash', route => route.request().postDataJSON().validate_only || timeouts++ > 0
+  await page.route('**/{ConfirmChange,RestoreTrash}', route => timeouts++ > 1
     ? route.continue()
     : route.fulfill({status: 504, contentType: 'application/json', body: JSON.stringify({error: {message: 'too slow'}})}));
   await press('Restore orders');
   await act({}, /gets up to 2 records/, 'Restore it', /orders is restored/, 'restore-a-topic');
-  assert.equal(timeouts, 2);
+  assert.equal(timeouts, 3);
 
   await press('Erase drafts');
   await act({}, /1 entry is erased/, 'Erase it', /1 entry was erased/, 'erase-an-entry');
   await press('Empty the trash');
   await act({}, 'clicks', 'Erase all', /1 entry was erased/, 'empty-the-trash');
   await page.getByText('The trash is empty.').waitFor();
+
+  await staleAndRunningActions(page);
 
   await go('topics/orders', 'orders');
   await page.getByText('second of orders').waitFor();

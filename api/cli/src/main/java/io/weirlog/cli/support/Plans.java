@@ -7,11 +7,14 @@ import io.weirlog.client.Calls;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.SafeText;
 import io.weirlog.v1.ConfirmChangeRequest;
+import io.weirlog.v1.ConfirmChangeResponse;
 import io.weirlog.v1.Plan;
 import io.weirlog.v1.PlanChangeRequest;
 import io.weirlog.v1.PlanPart;
 import io.weirlog.v1.PlanServiceGrpc;
+import io.weirlog.v1.PlanTerms;
 import io.weirlog.wire.Changes;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -20,6 +23,8 @@ import java.util.stream.Collectors;
 public record Plans(Calls calls, Streams streams) {
     /// With `--yes` nobody ends the rounds by declining.
     private static final int ROUNDS_MAX = 5;
+    /// A plan waits for absent brokers, which takes longer than an ordinary attempt may.
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /// @param report what was done, in the broker's words
     /// @param response empty if there was nothing to do
@@ -35,7 +40,8 @@ public record Plans(Calls calls, Streams streams) {
     /// Fails as the change itself would.
     public Plan plan(Message request) {
         var asked = PlanChangeRequest.newBuilder().setChange(Changes.of(request));
-        return calls.call(PlanServiceGrpc.getPlanChangeMethod(), asked.build()).getPlan();
+        return calls.callOnce(PlanServiceGrpc.getPlanChangeMethod(), asked.build(), TIMEOUT)
+                .getPlan();
     }
 
     /// Prints the plan to standard error, asks, and makes the change. With `--yes` it only makes the change.
@@ -78,9 +84,7 @@ public record Plans(Calls calls, Streams streams) {
                 return new Done<>(text(plan), Optional.empty());
             }
             consent.require(plan);
-            var answer = calls.call(
-                    PlanServiceGrpc.getConfirmChangeMethod(),
-                    ConfirmChangeRequest.newBuilder().setTerms(plan.getTerms()).build());
+            var answer = send(plan.getTerms());
             if (!answer.hasNewPlan()) {
                 var response =
                         method.parseResponse(answer.getResponse().getValue().newInput());
@@ -91,6 +95,16 @@ public record Plans(Calls calls, Streams streams) {
             plan = answer.getNewPlan().toBuilder().addParts(0, stale).build();
         }
         throw new CommandFailed("nothing was done, because the cluster changes faster than a plan is confirmed");
+    }
+
+    /// Only a request with an id is safe to repeat when its answer is lost.
+    private ConfirmChangeResponse send(PlanTerms terms) {
+        var method = PlanServiceGrpc.getConfirmChangeMethod();
+        var request = ConfirmChangeRequest.newBuilder().setTerms(terms).build();
+        var type = Changes.request(terms.getChange()).orElseThrow().getDescriptorForType();
+        return type.findFieldByName("request_id") == null
+                ? calls.callOnce(method, request, TIMEOUT)
+                : calls.call(method, request);
     }
 
     public static String text(Plan plan) {

@@ -5,6 +5,7 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.Admin;
 import io.weirlog.client.DeletionEstimate;
@@ -16,6 +17,8 @@ import io.weirlog.client.WeirlogException;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.server.topic.GrowthSpread;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.AlterTopicRequest;
 import io.weirlog.v1.Broker;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,20 +106,23 @@ final class TopicAlterCommand extends ClientCommand {
                 printEstimate(estimate(client.admin()));
                 return ExitCode.OK;
             }
+            var admin = client.admin();
+            var estimate = configure ? estimateIfValid(admin) : Optional.<DeletionEstimate>empty();
+            var warnings = estimate.map(DeletionEstimate::warnings).orElse(List.of());
             var altered = Optional.<TopicDescription>empty();
-            boolean deletes = configure && announce(client.admin());
-            if (configure) {
-                altered = Optional.of(client.admin().alterTopic(name, Converters.plainConfigs(configs), deleted));
+            if (!warnings.isEmpty()
+                    && !options.confirmation().isGiven()
+                    && (streams().isInteractive() || !onlyNamesQueue())) {
+                alterWithConsent(client);
+            } else if (configure) {
+                warnings.forEach(streams()::report);
+                altered = Optional.of(admin.alterTopic(name, Converters.plainConfigs(configs), deleted));
             }
             if (partitions.isPresent()) {
-                altered = Optional.of(client.admin().createPartitions(name, partitions.get()));
+                altered = Optional.of(admin.createPartitions(name, partitions.get()));
             }
-            var topic = altered.orElseThrow();
-            print(
-                    () -> "altered topic " + topic.name() + ", with "
-                            + Quantities.count(topic.partitions().size(), "partition"),
-                    () -> TopicJson.of(topic));
-            if (deletes) {
+            printAltered(admin, altered);
+            if (estimate.filter(one -> one.records() > 0).isPresent()) {
                 Undo.of(streams(), client, name, false).hintAtRecords();
             }
         }
@@ -128,25 +134,39 @@ final class TopicAlterCommand extends ClientCommand {
                 .orElseThrow();
     }
 
-    /// Says what the change deletes, and asks for consent.
-    ///
-    /// @return whether retention will delete records at its next check
-    private boolean announce(Admin admin) throws CommandFailed {
-        DeletionEstimate estimate;
+    private Optional<DeletionEstimate> estimateIfValid(Admin admin) {
         try {
-            estimate = estimate(admin);
+            return Optional.of(estimate(admin));
         } catch (WeirlogException refused) {
             if (REFUSALS.contains(refused.code())) {
-                return false; // The controller decides, because this broker's metadata may be behind.
+                return Optional.empty(); // The controller decides, because this broker's metadata may be behind.
             }
             throw refused;
         }
-        var warnings = estimate.warnings();
-        warnings.forEach(streams()::report);
-        if (!warnings.isEmpty() && (streams().isInteractive() || !onlyNamesQueue())) {
-            options.confirmation().require(streams(), "Change topic " + name + "?", "changed");
-        }
-        return estimate.records() > 0;
+    }
+
+    private void alterWithConsent(WeirlogClient client) throws CommandFailed {
+        var request = AlterTopicRequest.newBuilder()
+                .setName(name)
+                .putAllSetConfigs(configs)
+                .addAllDeleteConfigs(deleted);
+        new Plans(client.calls(), streams())
+                .carryOut(
+                        AdminServiceGrpc.getAlterTopicMethod(),
+                        request.build(),
+                        options.confirmation(),
+                        "Change topic " + name + "?",
+                        "changed");
+    }
+
+    /// Only JSON describes the topic anew, which takes a right that the change does not.
+    private void printAltered(Admin admin, Optional<TopicDescription> altered) {
+        print(
+                () -> "altered topic " + name
+                        + altered.map(topic -> ", with "
+                                        + Quantities.count(topic.partitions().size(), "partition"))
+                                .orElse(""),
+                () -> TopicJson.of(altered.orElseGet(() -> admin.describeTopic(name))));
     }
 
     /// A script needs no `--yes` for this change: its only purpose is to delete finished jobs, and a mistyped name

@@ -4,10 +4,13 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.common.ShellCommand;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.DeleteTopicRequest;
+import io.weirlog.v1.DeleteTopicResponse;
 import io.weirlog.v1.ErrorReason;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -60,17 +63,26 @@ final class TopicDeleteCommand extends ClientCommand {
 
     private void delete(WeirlogClient client) throws CommandFailed {
         var admin = client.admin();
-        boolean isOnlyCopy = erase && Undo.warn(streams(), client, admin.describeTopic(name), true);
+        boolean asks = streams().isInteractive() && !confirmation.isGiven();
         // A script needs --yes only if the command would destroy more than its name says.
-        if ((isOnlyCopy || streams().isInteractive()) && !confirmation.isGiven()) {
-            var partitions =
-                    Quantities.count(admin.describeTopic(name).partitions().size(), "partition");
-            var what = " topic " + name + " and all records in its " + partitions + "?";
-            confirmation.require(
-                    streams(), erase ? "Erase" + what + " This cannot be undone." : "Delete" + what, "deleted");
-        }
+        asks = asks
+                || (erase && Undo.warn(streams(), client, admin.describeTopic(name), true) && !confirmation.isGiven());
         var undo = Undo.of(streams(), client, name, erase);
-        (erase ? admin.eraseTopic(name) : admin.deleteTopicWithWarning(name)).ifPresent(streams()::report);
+        if (asks) {
+            var request = DeleteTopicRequest.newBuilder()
+                    .setName(name)
+                    .setErase(erase)
+                    .build();
+            var question = (erase ? "Erase" : "Delete") + " topic " + name + "?";
+            new Plans(client.calls(), streams())
+                    .carryOut(AdminServiceGrpc.getDeleteTopicMethod(), request, confirmation, question, "deleted")
+                    .response()
+                    .map(DeleteTopicResponse::getArchiveProblem)
+                    .filter(problem -> !problem.isEmpty())
+                    .ifPresent(streams()::report);
+        } else {
+            (erase ? admin.eraseTopic(name) : admin.deleteTopicWithWarning(name)).ifPresent(streams()::report);
+        }
         print(() -> (erase ? "erased topic " : "deleted topic ") + name, () -> Json.object("deleted", name));
         undo.hintAtTopic();
         if (erase && isInTrash(client)) {

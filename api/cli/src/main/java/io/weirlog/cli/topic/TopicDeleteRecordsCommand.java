@@ -6,17 +6,15 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.Json;
-import io.weirlog.cli.support.TextTable;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.cli.support.TopicCheck;
-import io.weirlog.client.DeletionOutcome;
-import io.weirlog.client.Isolation;
-import io.weirlog.client.PartitionOffset;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.StartAt;
 import io.weirlog.client.WeirlogClient;
-import java.util.LinkedHashMap;
+import io.weirlog.v1.AdminServiceGrpc;
+import io.weirlog.v1.DeleteRecordsRequest;
+import io.weirlog.v1.DeletedRecords;
+import io.weirlog.v1.Plan;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -65,6 +63,8 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
                     + " This cannot be undone.")
     private boolean erase;
 
+    private boolean deletes;
+
     /// @param offset the first offset to keep, or empty for the high watermark
     record DeleteBefore(OptionalLong offset) {}
 
@@ -79,85 +79,63 @@ final class TopicDeleteRecordsCommand extends ClientCommand {
         }
     }
 
-    /// The offsets to delete: [from, before).
-    private record Plan(PartitionRef partition, long from, long before) {}
-
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var plans = plan(client);
-            if (!output.json()) {
-                streams().out().println(table(plans));
-            }
-            confirmation.require(streams(), erase ? "Erase them? This cannot be undone." : "Delete them?", "deleted");
-            var offsets = new LinkedHashMap<PartitionRef, Long>();
-            plans.forEach(plan -> offsets.put(plan.partition(), plan.before()));
+            var request = request(client);
             var undo = Undo.of(streams(), client, name, erase);
-            int code = tell(
-                    erase
-                            ? client.admin().eraseRecords(offsets)
-                            : client.admin().deleteRecords(offsets));
-            if (code == ExitCode.OK && plans.stream().anyMatch(plan -> plan.before() > plan.from())) {
+            var results = new Plans(client.calls(), streams())
+                    .carryOut(AdminServiceGrpc.getDeleteRecordsMethod(), request, this::consent)
+                    .response()
+                    .orElseThrow()
+                    .getResultsList();
+            int code = tell(results);
+            if (code == ExitCode.OK && deletes) {
                 undo.hintAtRecords();
             }
             return code;
         }
     }
 
-    /// Resolves the offsets before the prompt, so that records written meanwhile are not deleted.
-    private List<Plan> plan(WeirlogClient client) throws CommandFailed {
-        var admin = client.admin();
-        var topic = admin.describeTopic(name);
+    private void consent(Plan plan) throws CommandFailed {
+        deletes = plan.getTerms().getLossesMap().values().stream().anyMatch(records -> records > 0);
+        if (!output.json()) {
+            streams().out().println(Plans.text(plan));
+        }
+        confirmation.require(streams(), erase ? "Erase them? This cannot be undone." : "Delete them?", "deleted");
+    }
+
+    private DeleteRecordsRequest request(WeirlogClient client) throws CommandFailed {
+        var topic = client.admin().describeTopic(name);
         // The trash keeps no records that are deleted from an importing topic.
         var _ = Undo.warn(streams(), client, topic, erase);
-        for (int partition : partitions) {
+        var request = DeleteRecordsRequest.newBuilder().setErase(erase);
+        for (int partition : partitions.isEmpty()
+                ? IntStream.range(0, topic.partitions().size()).boxed().toList()
+                : partitions) {
             TopicCheck.partition(topic, partition);
+            var one = request.addPartitionsBuilder().setTopic(name).setPartition(partition);
+            before.offset().ifPresentOrElse(one::setOffset, one::getHighWatermarkBuilder);
         }
-        var chosen = (partitions.isEmpty()
-                        ? IntStream.range(0, topic.partitions().size())
-                        : partitions.stream().mapToInt(Integer::intValue))
-                .mapToObj(partition -> new PartitionRef(name, partition))
-                .toList();
-        var from = admin.listOffsets(chosen, StartAt.earliest());
-        var end = before.offset().isPresent()
-                ? List.<PartitionOffset>of()
-                : admin.listOffsets(chosen, StartAt.latest(), Isolation.READ_UNCOMMITTED);
-        return IntStream.range(0, chosen.size())
-                .mapToObj(i -> new Plan(
-                        chosen.get(i),
-                        from.get(i).offset().orElseThrow(),
-                        before.offset().orElseGet(() -> end.get(i).offset().orElseThrow())))
-                .toList();
+        return request.build();
     }
 
-    private static String table(List<Plan> plans) {
-        var table = new TextTable("PARTITION", "BEGINS AT", "WILL BEGIN AT", "OFFSETS TO DELETE");
-        plans.forEach(plan -> {
-            var end = Math.max(plan.from(), plan.before());
-            table.row(plan.partition(), plan.from(), end, end - plan.from());
-        });
-        return table.toString();
-    }
-
-    private int tell(Map<PartitionRef, DeletionOutcome> outcomes) {
+    private int tell(List<DeletedRecords> results) {
         var json = new JsonArray();
         int code = ExitCode.OK;
-        for (var outcome : outcomes.entrySet()) {
-            var partition = outcome.getKey();
-            switch (outcome.getValue()) {
-                case DeletionOutcome.Begins(var logStart) -> {
-                    if (!output.json()) {
-                        streams().out().println(partition + " begins at " + logStart);
-                    }
-                    var begins = Json.partition(partition);
-                    begins.addProperty("log_start_offset", logStart);
-                    json.add(begins);
-                }
-                case DeletionOutcome.Refused(var why) -> {
-                    code = ExitCode.SOFTWARE;
-                    streams().report(partition + ": " + why.getMessage());
-                }
+        for (var result : results) {
+            var partition = new PartitionRef(name, result.getPartition());
+            if (result.hasProblem()) {
+                code = ExitCode.SOFTWARE;
+                streams().report(partition + ": " + result.getProblem().getMessage());
+                continue;
             }
+            if (!output.json()) {
+                streams().out().println(partition + " begins at " + result.getLogStartOffset());
+            }
+            var begins = Json.partition(partition);
+            begins.addProperty("log_start_offset", result.getLogStartOffset());
+            json.add(begins);
         }
         if (output.json()) {
             print(() -> "", () -> json);

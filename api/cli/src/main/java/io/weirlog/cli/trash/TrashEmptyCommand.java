@@ -6,11 +6,11 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.cli.support.Quantities;
-import io.weirlog.client.Trash;
+import io.weirlog.v1.EmptyTrashRequest;
 import io.weirlog.v1.EmptyTrashResponse;
-import io.weirlog.v1.TrashEntry;
-import java.util.List;
+import io.weirlog.v1.TrashServiceGrpc;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -48,44 +48,36 @@ final class TrashEmptyCommand extends ClientCommand {
             throw usageError("give either a TOPIC or --all");
         }
         try (var client = bootstrap.client()) {
-            var list = client.trash().list(topic.orElse(""));
-            var none = TrashEntries.none(list, topic.orElse(""));
+            if (!dryRun && !confirmation.isGiven()) {
+                var request = EmptyTrashRequest.newBuilder();
+                topic.ifPresentOrElse(request::setTopic, () -> request.setAll(true));
+                var done = new Plans(client.calls(), streams())
+                        .carryOut(
+                                TrashServiceGrpc.getEmptyTrashMethod(),
+                                request.build(),
+                                confirmation,
+                                "Erase them?",
+                                "erased");
+                print(
+                        () -> done.response().map(TrashEmptyCommand::text).orElse(done.report()),
+                        () -> json(done.response().orElse(EmptyTrashResponse.getDefaultInstance())));
+                return ExitCode.OK;
+            }
             var trash = client.trash();
+            var none = TrashEntries.none(trash.list(topic.orElse("")), topic.orElse(""));
             var planned = trash.planEmptying(topic);
             var plan = planned.getEntriesList();
             if (dryRun || !output.json()) {
                 print(() -> plan.isEmpty() ? none : TrashEntries.COLUMNS.table(plan), () -> TrashEntries.json(plan));
             }
-            // An absent broker may hold records that no entry shows.
-            boolean asks = !plan.isEmpty() || list.getAbsentBrokersCount() > 0 || planned.getWarningsCount() > 0;
-            if (dryRun || asks || confirmation.isGiven()) {
-                streams().out().flush();
-                planned.getWarningsList().forEach(streams()::report);
+            streams().out().flush();
+            planned.getWarningsList().forEach(streams()::report);
+            if (!dryRun) {
+                var result = topic.map(trash::empty).orElseGet(trash::emptyAll);
+                print(() -> text(result), () -> json(result));
             }
-            if (dryRun) {
-                return ExitCode.OK;
-            }
-            if (asks) {
-                confirm(trash, plan);
-            }
-            var result = !asks && !confirmation.isGiven()
-                    ? EmptyTrashResponse.getDefaultInstance()
-                    : topic.map(trash::empty).orElseGet(trash::emptyAll);
-            print(() -> text(result), () -> json(result));
         }
         return ExitCode.OK;
-    }
-
-    private void confirm(Trash trash, List<TrashEntry> plan) throws CommandFailed {
-        confirmation.require(streams(), "Erase them? This cannot be undone.", "erased");
-        if (!confirmation.isGiven()
-                && !ids(plan).containsAll(ids(trash.planEmptying(topic).getEntriesList()))) {
-            throw new CommandFailed("nothing was erased, because the trash has new entries: repeat the command");
-        }
-    }
-
-    private static List<String> ids(List<TrashEntry> entries) {
-        return entries.stream().map(TrashEntry::getId).toList();
     }
 
     private static String text(EmptyTrashResponse result) {

@@ -42,7 +42,7 @@ class UnlistedRecordsTest {
             assertTrue(listed.out().matches("(?s).*\\nbills +records +3 .*"), listed::toString);
 
             var emptying = run(node, "trash empty bills");
-            assertTrue(emptying.code() != 0 && emptying.err().contains("the archive may have"), emptying::toString);
+            assertTrue(emptying.code() != 0 && emptying.err().contains("The archive may have"), emptying::toString);
             var restored = run(node, "trash restore bills --yes");
 
             assertEquals(0, restored.code(), restored::toString);

@@ -158,7 +158,7 @@ public final class GroupCauses {
     /// A gap of one offset is ignored: it is usually the marker after the last transaction that the group read.
     static Optional<GroupFinding> lost(DescribeGroupResponse group) {
         var lost = group.getOffsetsList().stream()
-                .filter(offset -> gap(offset) > 1)
+                .filter(offset -> gap(offset) > 1 && !isRestored(offset, group))
                 .toList();
         return lost.isEmpty()
                 ? Optional.empty()
@@ -168,6 +168,15 @@ public final class GroupCauses {
                                 .map(offset -> new PartitionName(offset.getTopic(), offset.getPartition()))
                                 .toList(),
                         lost.stream().mapToLong(GroupCauses::gap).sum()));
+    }
+
+    /// A restore from the trash copies the lost records to `TOPIC.restored`, and gives the group a position there.
+    private static boolean isRestored(GroupOffset lost, DescribeGroupResponse group) {
+        return group.getOffsetsList().stream()
+                .anyMatch(copy -> copy.getTopic().startsWith(lost.getTopic() + ".restored")
+                        && copy.getPartition() == lost.getPartition()
+                        && copy.getLogStartOffset() <= lost.getCommitted().getNextOffset()
+                        && copy.getHighWatermark() >= lost.getLogStartOffset());
     }
 
     private static long gap(GroupOffset offset) {

@@ -73,6 +73,10 @@ class LaggingGroupsTest {
         assertEquals(List.of(), round(group));
         group.getOffsetsBuilder(0).setLogStartOffset(150);
         assertEquals(List.of("Group billing has lost up to 140 unread records of orders-0."), round(group));
+        var restored = group.clone();
+        var copy = restored.addOffsetsBuilder().setTopic("orders.restored").setHighWatermark(150);
+        copy.getCommittedBuilder().setNextOffset(10);
+        assertEquals(List.of(), round(restored));
         group.getOffsetsBuilder(0).clearCommitted();
         assertEquals(List.of(), round(group));
     }

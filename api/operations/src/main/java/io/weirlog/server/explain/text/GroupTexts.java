@@ -9,6 +9,7 @@ import io.weirlog.v1.GroupOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The texts of findings about groups.
 public final class GroupTexts {
@@ -148,14 +149,17 @@ public final class GroupTexts {
     }
 
     private static FindingText lost(GroupFinding.RecordsLost lost, List<String> describe) {
+        var trash = ShellCommand.format(
+                "weirlog trash list %s", lost.partitions().getFirst().topic());
         return new FindingText(
                 FindingKind.FINDING_KIND_GROUP_RECORDS_LOST,
                 "Group " + lost.group() + " has lost up to " + FindingTexts.count(lost.offsets(), "unread record")
                         + " of " + FindingTexts.names(lost.partitions()) + ".",
                 "Retention or an operator deleted them before the group committed them.",
-                "Its consumers continue as their reset policy says. To prevent more losses, keep them running, or"
-                        + " raise retention.ms and retention.bytes.",
-                describe,
+                "Its consumers continue as their reset policy says. The trash may still have the records, and can"
+                        + " restore them. To prevent more losses, keep the consumers running, or raise retention.ms and"
+                        + " retention.bytes.",
+                Stream.concat(describe.stream(), Stream.of(trash)).toList(),
                 Map.of(
                         "group_id",
                         lost.group(),

@@ -267,7 +267,7 @@ public final class DeleteRecordsCalls {
         return moved.completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS).whenComplete((_, _) -> watch.close());
     }
 
-    private static Optional<Problem> mistake(DeleteRecordsPartition wanted) {
+    public static Optional<Problem> mistake(DeleteRecordsPartition wanted) {
         return switch (wanted.getBeforeCase()) {
             case HIGH_WATERMARK -> Optional.empty();
             case OFFSET ->

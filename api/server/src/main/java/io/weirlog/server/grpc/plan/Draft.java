@@ -123,6 +123,12 @@ final class Draft<R extends Message> {
         restsOn(text);
     }
 
+    /// As [#say], but the figures in the text may change.
+    void sayRoughly(String text) {
+        add(PlanTone.PLAN_TONE_UNSPECIFIED, text);
+        restsOn(text.replaceAll("[0-9][0-9,]*", ""));
+    }
+
     void warn(String text) {
         add(PlanTone.PLAN_TONE_WARNING, text);
         restsOn(text);

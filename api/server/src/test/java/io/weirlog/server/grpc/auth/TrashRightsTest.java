@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.server.fixture.LogLines;
+import io.weirlog.server.fixture.Refusals;
+import io.weirlog.server.fixture.TestPlan;
+import io.weirlog.server.fixture.TestQueue;
 import io.weirlog.v1.AclOperation;
 import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
@@ -66,6 +69,34 @@ class TrashRightsTest {
             var page = node.http("/v1/TrashService/ListTrash", "Bearer " + node.token("nobody"), "{}");
             assertEquals(200, page.statusCode(), page::body);
             assertTrue(page.body().contains("86400s") && !page.body().contains("other"), page::body);
+        }
+    }
+
+    @Test
+    void aPlanHasTheRightsAndTheAuditEntryOfItsCall(@TempDir Path folder) throws Exception {
+        try (var node = new Callers(Callers.setup(folder, "on").start());
+                var trail = LogLines.trail()) {
+            TestPlan.of(node.admin(), CreateTopicRequest.newBuilder().setName("mine"))
+                    .confirm();
+            TestPlan.of(node.admin(), CreateTopicRequest.newBuilder().setName("other"))
+                    .confirm();
+            new TestQueue(node.admin(), "mine").create(TestQueue.settings());
+            var ann = node.as("ann");
+            var deletion = DeleteTopicRequest.newBuilder().setName("mine");
+            var ofAdmin = TestPlan.of(node.admin(), deletion).says("queue mine");
+            assertDenied(() -> TestPlan.of(ann, deletion));
+            assertDenied(() -> new TestPlan(ann, ofAdmin.plan()).confirm());
+
+            node.allow(rule(AclOperation.ACL_OPERATION_DELETE, "mine"));
+            TestPlan.of(node.admin(), DeleteTopicRequest.newBuilder().setName("other"))
+                    .confirm();
+            TestPlan.of(ann, EmptyTrashRequest.newBuilder().setAll(true)).says("nothing that you may erase");
+            var plan = TestPlan.of(ann, deletion).says("No group or queue is known", "may not see are left out");
+            plan.confirm();
+            Refusals.awaitAvailable(
+                    "the audit entry",
+                    () -> trail.containing("AdminService.DeleteTopic").size() >= 2);
+            trail.onlyWithAll("AdminService.DeleteTopic", "ann", "mine");
         }
     }
 

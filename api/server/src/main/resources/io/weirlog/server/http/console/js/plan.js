@@ -1,6 +1,6 @@
 // Asks the broker for the plan of an action, shows it, and confirms it. The page computes nothing itself.
 import {div, p} from './dom.js';
-import {rpc} from './api.js';
+import {Refused, rpc} from './api.js';
 import {plural} from './format.js';
 import {table} from './table.js';
 
@@ -32,9 +32,9 @@ export class Stale {
  *
  * @template Values
  * @param {{call: string | ((values: Values) => string), request: (values: Values) => object | Promise<object>,
- *   done?: (report: string, response: any, values: Values) => unknown}} action
+ *   done?: (report: string, response: any, values: Values) => unknown, resume?: (values: Values) => Promise<unknown>}} action
  */
-export function brokersPlan({call, request, done = report => report}) {
+export function brokersPlan({call, request, done = report => report, resume}) {
   /** @type {Plan['terms']} */
   let terms;
   /** A plan does not return the hashes of a password or a token. */
@@ -58,8 +58,15 @@ export function brokersPlan({call, request, done = report => report}) {
     /** @param {Values} values */
     async apply(values) {
       Object.values(terms?.change ?? {}).forEach(pinned => Object.assign(pinned, secrets));
-      const {new_plan: plan, report, response} = await rpc('PlanService/ConfirmChange', {terms});
-      return plan ? new Stale(show(plan, STALE)) : done(report, response, values);
+      try {
+        const {new_plan: plan, report, response} = await rpc('PlanService/ConfirmChange', {terms});
+        return plan ? new Stale(show(plan, STALE)) : done(report, response, values);
+      } catch (error) {
+        if (resume && error instanceof Refused && error.status === 504) {
+          return resume(values);
+        }
+        throw error;
+      }
     },
   };
 }

@@ -1,8 +1,8 @@
 // Lists, restores and erases the deleted topics and records that the brokers still keep.
 // @ts-nocheck
-import {a, button, code, div, h, h1, header, link, p, span, strong} from '../js/dom.js';
+import {a, button, code, div, h, h1, header, link, p, span} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
-import {ago, bytes, count, duration, number, plural, seconds, sentence, time, word} from '../js/format.js';
+import {ago, bytes, count, duration, plural, seconds, sentence, time} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
 import {Live, contacts, none, nothing, perhapsMore} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
@@ -11,46 +11,30 @@ import {table} from '../js/table.js';
 const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
 
-/** Returns for how many seconds the trash keeps a topic's records: 0 if it is off. */
-export const keepSeconds = async topic => seconds((await rpc('TrashService/ListTrash', {topic})).keep) ?? 0;
-
-/** Returns the topic and the notes of a plan or a result, and throws if the restore has failed. */
-async function run(request) {
-  const {responses} = await rpc('TrashService/RestoreTrash', request);
-  const {topic} = responses.find(one => one.topic);
-  const failures = [topic.failure, ...responses.map(one => one.failure)].filter(Boolean);
-  if (failures.length > 0) {
-    throw new Error(failures.map(sentence).join(' '));
-  }
-  return {topic, notes: responses.map(one => one.note).filter(Boolean)};
-}
-
 /** A call over HTTP ends after 40 seconds, and the same request continues the restore. */
-async function runToEnd(request, isWanted) {
+async function runToEnd(request) {
   for (;;) {
     try {
-      return await run(request);
+      const {responses} = await rpc('TrashService/RestoreTrash', request);
+      const {topic} = responses.find(one => one.topic);
+      const failures = [topic.failure, ...responses.map(one => one.failure)].filter(Boolean);
+      if (failures.length > 0) {
+        throw new Error(failures.map(sentence).join(' '));
+      }
+      return [`${topic.name} is restored.`, ...responses.filter(one => one.note).map(one => sentence(one.note))].join(' ');
     } catch (error) {
-      if (error.status !== 504 || !isWanted()) {
+      if (error.status !== 504) {
         throw error;
       }
     }
   }
 }
 
-const offsets = ({partitions = []}) =>
-  partitions.reduce((sum, one) => sum + number(one.end_offset) - number(one.start_offset) - number(one.gap_offsets), 0);
-
-const gaps = ({partitions = []}) => partitions.flatMap(({partition = 0, missing = []}) => missing.map(range =>
-  p({class: 'notice bad'}, `Partition ${partition} lacks the offsets ${number(range.start_offset)} to`
-    + ` ${number(range.end_offset) - 1}: ${word(range.cause, 'MISSING_CAUSE_')}.`)));
-
 function restore(entry, routine) {
   const request = values => ({
     topic: entry.id, routine, new_name: values.name.trim(), without_offsets: values.readers === 'without',
     accept_loss: values.loss === 'accept', keep_source_configs: values.source === 'keep'});
   const formers = Object.entries(entry.former_configs ?? {}).map(([key, value]) => `${key}=${value}`);
-  let planned = [];
   act({
     title: `Restore ${entry.topic}`,
     verb: 'Restore it',
@@ -64,50 +48,20 @@ function restore(entry, routine) {
         [['reset', `Go back to ${formers.join(', ')}`], ['keep', 'Stay as they are']]),
       choice('If records are missing', values.loss, loss => set({loss}),
         [['refuse', 'Stop the restore'], ['accept', 'Restore the others']])),
-    plan: async values => {
-      const {topic, notes} = await run({...request(values), validate_only: true});
-      planned = notes;
-      return div(p('Topic ', strong(topic.name), ` gets up to ${plural(offsets(topic), 'record')} at their former offsets,`
-        + ` in ${plural(topic.partitions?.length, 'partition')}. Keep this dialog open until the restore has ended.`),
-      ...gaps(topic), ...notes.map(note => p({class: 'notice'}, sentence(note))));
-    },
-    apply: async values => {
-      const open = document.querySelector('dialog[open]');
-      const {topic, notes} = await runToEnd(request(values), () => open.isConnected);
-      return [`${topic.name} is restored.`, ...notes.filter(note => !planned.includes(note)).map(sentence)].join(' ');
-    },
+    call: 'TrashService/RestoreTrash',
+    request,
+    resume: values => runToEnd(request(values)),
   });
 }
 
 /** Without an entry it erases all. */
-function empty(entry) {
-  const target = entry ? {topic: entry.id} : {all: true};
-  const plan = () => rpc('TrashService/EmptyTrash', {...target, validate_only: true});
-  let shown = [];
-  act({
-    title: entry ? `Erase ${entry.topic}` : 'Empty the trash',
-    verb: entry ? 'Erase it' : 'Erase all',
-    danger: true,
-    plan: async () => {
-      const {entries = [], warnings = []} = await plan();
-      shown = entries;
-      return shown.length + warnings.length === 0 ? 'The trash has nothing that you may erase.' : div(
-        shown.length > 0 && table({label: 'Plan', rows: shown, key: one => one.id, columns: CONTENTS}),
-        warnings.map(text => p({class: 'notice warn'}, sentence(text))),
-        p({class: 'notice bad'}, shown.length > 0 && `${plural(shown.length, 'entry is', 'entries are')} erased from all disks. `,
-          'This cannot be undone.'));
-    },
-    apply: async () => {
-      const ids = new Set(shown.map(one => one.id));
-      if (((await plan()).entries ?? []).some(one => !ids.has(one.id))) {
-        throw new Error('Nothing was erased, because the trash has new entries.');
-      }
-      const {entries = [], pending_brokers: pending = []} = await rpc('TrashService/EmptyTrash', target);
-      return `${plural(entries.length, 'entry was', 'entries were')} erased.` + (pending.length === 0 ? ''
-        : ` That is pending on ${brokers(pending)}: a broker that is away or busy finishes by itself.`);
-    },
-  });
-}
+const empty = entry => act({
+  title: entry ? `Erase ${entry.topic}` : 'Empty the trash',
+  verb: entry ? 'Erase it' : 'Erase all',
+  danger: true,
+  call: 'TrashService/EmptyTrash',
+  request: () => entry ? {topic: entry.id} : {all: true},
+});
 
 const CONTENTS = [
   {title: 'Topic', cell: one => isTopic(one) ? span({title: one.id}, one.topic) : a({href: link('topics', one.topic)}, one.topic)},
