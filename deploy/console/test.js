@@ -391,7 +391,7 @@ await browse(address, async (page, complaints) => {
   await dialog.getByLabel('Name').fill('late');
   await press('Show the plan', dialog);
   await dialog.getByText(/is created with/).waitFor();
-  await page.route('**/CreateTopic', route => route.fulfill({status: 401, contentType: 'application/json',
+  await page.route('**/ConfirmChange', route => route.fulfill({status: 401, contentType: 'application/json',
     body: JSON.stringify({error: {code: 'UNAUTHENTICATED', message: 'the token has expired'}})}), {times: 1});
   await press('Create it', dialog);
   await dialog.waitFor({state: 'detached'});
@@ -405,7 +405,7 @@ await browse(address, async (page, complaints) => {
   await dialog.getByLabel('Name').fill('lost');
   await press('Show the plan', dialog);
   await dialog.getByText(/is created with/).waitFor();
-  await page.route('**/CreateTopic', route => route.abort(), {times: 1});
+  await page.route('**/ConfirmChange', route => route.abort(), {times: 1});
   await press('Create it', dialog);
   await dialog.getByText('The change may have been made.').waitFor();
   await press('Cancel', dialog);
@@ -415,7 +415,7 @@ await browse(address, async (page, complaints) => {
   await dialog.getByLabel('Name').fill('unsure');
   await press('Show the plan', dialog);
   await dialog.getByText(/is created with/).waitFor();
-  await page.route('**/CreateTopic', route => route.fulfill({status: 408, json: {error: {message: 'it may have been created'}}}), {times: 1});
+  await page.route('**/ConfirmChange', route => route.fulfill({status: 408, json: {error: {message: 'it may have been created'}}}), {times: 1});
   await press('Create it', dialog);
   await dialog.getByText('it may have been created').waitFor();
   await page.route('**/MeasureTopics', route => route.fulfill({status: 401, json: {error: {message: 'the token has expired'}}}), {times: 1});
