@@ -91,7 +91,7 @@ final class DeletionPlans {
                     "It also deletes the records of " + count(uncounted, "partition") + " that cannot be counted now.");
         }
         sayWhatStays(topic, request.getErase(), plan);
-        if (TopicConfigs.isImporting(topic.configs())) {
+        if (CallRights.current().seesTopicConfigs(name) && TopicConfigs.isImporting(topic.configs())) {
             plan.warn("A restore or a migration has not finished this topic. It may hold the only copy of records.");
         }
         TopicReaders.list(name, "Writers get errors. Readers miss the records that they have not read yet.", plan);
