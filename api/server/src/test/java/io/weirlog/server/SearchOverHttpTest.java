@@ -24,10 +24,13 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How the console searches a topic's records, forwards and backwards.
 @Timeout(120)
@@ -122,6 +125,83 @@ class SearchOverHttpTest extends TwoBrokersOverHttp {
         assertRefused(400, "previous response", get(1, "/v1/topics/followed/search?next=x"));
         assertRefused(400, "0 to 1", get(1, "/v1/topics/followed/search?partitions=2"));
         assertRefused(400, "2026-01-31", get(1, "/v1/topics/followed/search?from=yesterday"));
+    }
+
+    /// Writes the keys 0 to 1,999 in turn to three partitions, a second apart. A third are refunds.
+    private void writeInTurn(String topic) throws Exception {
+        cluster.node(1).createTopic(topic, 3, Map.of("retention.ms", "-1"));
+        for (int partition = 0; partition < 3; partition++) {
+            var records = IntStream.iterate(partition, i -> i < 2_000, i -> i + 3)
+                    .mapToObj(i -> Map.of(
+                            "key",
+                            "" + i,
+                            "value",
+                            isRefund(i) ? "refund" : "sale",
+                            "timestamp",
+                            Instant.ofEpochSecond(1_700_000_000 + i).toString()))
+                    .toList();
+            var body = new Gson().toJson(Map.of("partition", partition, "records", records));
+            ok(post(1, "/v1/topics/" + topic + "/records", body));
+        }
+    }
+
+    private static boolean isRefund(int key) {
+        return key / 2 % 3 == 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "refund"})
+    void partitionsAreMergedByTime(String value) throws Exception {
+        writeInTurn("merged" + value);
+        var path = "/v1/topics/merged" + value + "/search?max_records=200&value=" + value;
+        var page = search(path + "&from=" + Instant.ofEpochSecond(1_700_000_100));
+        var keys = new ArrayList<>(texts(page, "records", "key"));
+        long scanned = page.get("scanned_records").getAsLong();
+        while (!page.get("at_end").getAsBoolean()) {
+            page = search(path + "&next=" + page.get("next").getAsString());
+            keys.addAll(texts(page, "records", "key"));
+            scanned += page.get("scanned_records").getAsLong();
+        }
+        var wanted = IntStream.range(100, 2_000).filter(i -> value.isEmpty() || isRefund(i));
+        assertEquals(wanted.mapToObj(String::valueOf).toList(), keys);
+        assertEquals(1_900, scanned);
+    }
+
+    @Test
+    void aBackwardSearchCountsEachRecordOnce() throws Exception {
+        writeInTurn("counted");
+        var path = "/v1/topics/counted/search?max_records=50&value=refund";
+        var page = search(path);
+        long scanned = page.get("scanned_records").getAsLong();
+        while (page.get("older_offsets").getAsLong() > 0) {
+            assertEquals(2_000, scanned + page.get("older_offsets").getAsLong());
+            page = search(path + "&previous=" + page.get("previous").getAsString());
+            scanned += page.get("scanned_records").getAsLong();
+        }
+        assertEquals(2_000, scanned);
+    }
+
+    @Test
+    void aSearchNamesTheOffsetsThatWereDeletedBeforeIt() throws Exception {
+        cluster.node(1).createTopic("shortened", 1, Map.of());
+        call("topics/shortened/records", "{'records': [{'value': 'a'}, {'value': 'b'}, {'value': 'c'}]}");
+        call("AdminService/DeleteRecords", "{'partitions': [{'topic': 'shortened', 'offset': 2}]}");
+        var page = search("/v1/topics/shortened/search?next=0:0");
+        assertEquals(List.of("c"), texts(page, "records", "value"));
+        assertEquals("2", String.valueOf(page.get("deleted_offsets")));
+    }
+
+    @Test
+    void aLooseSearchReadsTheEscapesOfJsonButNoMaskedValue() throws Exception {
+        cluster.node(1).createTopic("escaped", 1, Map.of());
+        var records = List.of(
+                Map.of("key", "open", "value", "{\"city\": \"M\\u00fcnchen\\/Ost\"}"),
+                Map.of("key", "masked", "value", "{\"secret\": \"M\\u00fcnchen\\/Ost\"}"));
+        ok(post(1, "/v1/topics/escaped/records", new Gson().toJson(Map.of("records", records))));
+        for (var text : List.of("m%C3%9Cnchen/ost", "M%5Cu00fcnchen")) {
+            var found = search("/v1/topics/escaped/search?match=loose&value=" + text);
+            assertEquals(List.of("open"), texts(found, "records", "key"), text);
+        }
     }
 
     /// Returns the keys of all pages of a search from the newest records, in sorted order.

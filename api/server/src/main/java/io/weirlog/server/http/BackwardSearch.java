@@ -5,6 +5,7 @@ import io.weirlog.v1.Problem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,12 +28,14 @@ final class BackwardSearch {
     private final SortedMap<Integer, Problem> problems = new TreeMap<>();
     private final Map<Integer, Cursor> cursors = new HashMap<>();
 
-    private long scannedRecords;
     private long scannedBytes;
 
     /// The offsets from `start` up to `end` remain to be searched.
     private static final class Cursor {
         private final long start;
+        /// For the first offset of each searched window, the records from there on.
+        private final TreeMap<Long, Long> scanned = new TreeMap<>();
+
         private long end;
         private long window;
         private long reachedMillis = Long.MAX_VALUE;
@@ -41,6 +44,11 @@ final class BackwardSearch {
             this.start = start;
             this.end = end;
             this.window = window;
+            scanned.put(end, 0L);
+        }
+
+        long scannedFrom(long offset) {
+            return Objects.requireNonNull(scanned.floorEntry(offset)).getValue();
         }
 
         long windowStart() {
@@ -74,7 +82,17 @@ final class BackwardSearch {
                 break;
             }
         }
-        return new SearchResult(found, ends, atEnd, scannedRecords, problems);
+        long scanned = cursors.entrySet().stream()
+                .mapToLong(one -> passedRecords(one.getKey(), one.getValue()))
+                .sum();
+        return new SearchResult(found, ends, atEnd, scanned, 0, problems);
+    }
+
+    /// The records up to a dropped one belong to the next search.
+    private long passedRecords(int partition, Cursor cursor) {
+        return found.dropped(partition)
+                .map(one -> cursor.scannedFrom(one.offset()) - one.rank() - 1)
+                .orElse(cursor.scannedFrom(cursor.end));
     }
 
     /// Returns the partitions whose older records may still belong to the result.
@@ -83,8 +101,7 @@ final class BackwardSearch {
         cursors.forEach((partition, cursor) -> {
             if (cursor.end > cursor.start
                     && !problems.containsKey(partition)
-                    && found.droppedEnd(partition) == 0
-                    && !found.excludes(cursor.reachedMillis)) {
+                    && !found.excludes(partition, cursor.reachedMillis)) {
                 open.put(partition, cursor);
             }
         });
@@ -100,13 +117,13 @@ final class BackwardSearch {
             to.put(partition, cursor.end);
         });
         var search = new RecordSearch(scope, new SearchCalls.Beginnings(from), to, found).run(Duration.ZERO);
-        problems.putAll(search.result().problems());
+        problems.putAll(search.problems());
         scannedBytes += search.scannedBytes();
-        var cheap = search.scannedBytes() < CHEAP_ROUND_BYTES && search.result().atEnd();
+        var cheap = search.scannedBytes() < CHEAP_ROUND_BYTES && search.isComplete();
         open.forEach((partition, cursor) -> {
             var scanned = search.scanned(partition).orElseGet(() -> new RecordSearch.Scanned(0, cursor.reachedMillis));
             if (search.hasFinished(partition)) {
-                scannedRecords += scanned.records();
+                cursor.scanned.put(cursor.windowStart(), cursor.scannedFrom(cursor.end) + scanned.records());
                 cursor.end = cursor.windowStart();
                 cursor.reachedMillis = scanned.firstMillis();
                 if (cheap && scanned.records() * open.size() <= ROUND_RECORDS) {
@@ -117,7 +134,7 @@ final class BackwardSearch {
                 cursor.window = Math.max(1, scanned.records() / 2);
             }
         });
-        return !search.result().atEnd();
+        return !search.isComplete();
     }
 
     /// Returns the offset of each partition before which the search continues.
@@ -141,6 +158,6 @@ final class BackwardSearch {
     }
 
     private long resumption(int partition, Cursor cursor) {
-        return Math.max(cursor.end, found.droppedEnd(partition));
+        return found.dropped(partition).map(one -> one.offset() + 1).orElse(cursor.end);
     }
 }

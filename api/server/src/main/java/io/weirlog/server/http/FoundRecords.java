@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /// The results of a search, bounded in number and bytes.
 ///
-/// A search for the newest drops old records to make room, and always a partition's lowest offset. So one offset
-/// for each partition says where the search continues, however the timestamps are ordered.
+/// The partitions are merged by time: a search for the newest drops old records to make room, and a search forwards
+/// drops new ones. A dropped record is always its partition's farthest from where the search began. So one offset for
+/// each partition says where the search continues, however the timestamps are ordered.
 final class FoundRecords {
     static final int BYTES_MAX = 8 << 20;
     /// The heap that a record or a header takes beyond its content.
@@ -28,10 +30,12 @@ final class FoundRecords {
             .thenComparingInt(Found::partition)
             .thenComparingLong(one -> one.record().getOffset());
 
+    /// The records of each partition, the farthest first.
     private final Map<Integer, NavigableMap<Long, Found>> partitions = new HashMap<>();
-    /// The record with the lowest offset of each partition.
-    private final NavigableSet<Found> heads = new TreeSet<>(BY_TIME);
-    private final Map<Integer, Long> droppedEnds = new HashMap<>();
+    /// The farthest record of each partition, in the order in which they would be dropped.
+    private final NavigableSet<Found> heads;
+
+    private final Map<Integer, Dropped> dropped = new HashMap<>();
     private final int recordsMax;
     private final boolean newest;
     private int count;
@@ -40,7 +44,11 @@ final class FoundRecords {
     private long largestBytes;
     private long chargedBytes;
 
-    record Found(int partition, ShownRecord shown) {
+    /// The nearest record of a partition for which there was no room.
+    record Dropped(long offset, long rank) {}
+
+    /// @param rank how many records of the partition the same [RecordSearch] has looked at before this one
+    record Found(int partition, ShownRecord shown, long rank) {
         ConsumedRecord record() {
             return shown.record();
         }
@@ -50,53 +58,53 @@ final class FoundRecords {
         }
     }
 
-    /// @param newest whether later records take the place of earlier ones; otherwise the first ones stay
+    /// @param newest whether the newest records stay; otherwise the oldest do
     FoundRecords(int recordsMax, boolean newest) {
         this.recordsMax = recordsMax;
         this.newest = newest;
+        this.heads = new TreeSet<>(newest ? BY_TIME : BY_TIME.reversed());
     }
 
-    /// Whether there is no room for another record.
+    /// Whether another record can only take the place of one.
     boolean isFull() {
-        return !newest && (count >= recordsMax || bytes >= BYTES_MAX);
+        return count >= recordsMax || !dropped.isEmpty();
     }
 
-    /// Returns how many more records can be added at most.
+    /// Returns how many records of a partition a search needs at most, if all of them match.
     long room() {
-        return newest ? Long.MAX_VALUE : recordsMax - count;
+        return newest ? Long.MAX_VALUE : recordsMax;
     }
 
-    void add(int partition, ShownRecord shown) {
-        var record = shown.record();
-        if (record.getOffset() < droppedEnd(partition)) {
+    void add(Found found) {
+        var record = found.record();
+        var last = dropped.get(found.partition);
+        if (last != null && (newest ? record.getOffset() < last.offset : record.getOffset() > last.offset)) {
             return;
         }
-        var records = records(partition);
+        var records = records(found.partition);
         if (!records.isEmpty()) {
             heads.remove(records.firstEntry().getValue());
         }
-        records.put(record.getOffset(), new Found(partition, shown));
+        records.put(record.getOffset(), found);
         heads.add(records.firstEntry().getValue());
         count++;
-        bytes += shown.bytes();
+        bytes += found.shown.bytes();
         headers += record.getHeadersCount();
-        largestBytes = Math.max(largestBytes, shown.bytes());
-        while (newest && count > 1 && (count > recordsMax || bytes > BYTES_MAX)) {
-            var oldest = heads.first();
-            droppedEnds.put(oldest.partition, oldest.record().getOffset() + 1);
-            removeFirst(records(oldest.partition));
+        largestBytes = Math.max(largestBytes, found.shown.bytes());
+        while (count > 1 && (count > recordsMax || bytes > BYTES_MAX)) {
+            var farthest = heads.first();
+            dropped.put(farthest.partition, new Dropped(farthest.record().getOffset(), farthest.rank));
+            removeFirst(records(farthest.partition));
         }
     }
 
-    /// Forgets a partition's records before an offset, as if they had not been searched.
+    /// Forgets a partition's records before an offset, as if the search for the newest had not reached them.
     void discardBefore(int partition, long offset) {
         var records = records(partition);
         while (!records.isEmpty() && records.firstKey() < offset) {
             removeFirst(records);
         }
-        if (droppedEnd(partition) <= offset) {
-            droppedEnds.remove(partition);
-        }
+        dropped.computeIfPresent(partition, (_, one) -> one.offset < offset ? null : one);
     }
 
     private void removeFirst(NavigableMap<Long, Found> records) {
@@ -111,19 +119,25 @@ final class FoundRecords {
     }
 
     private NavigableMap<Long, Found> records(int partition) {
-        return partitions.computeIfAbsent(partition, _ -> new TreeMap<>());
+        return partitions.computeIfAbsent(
+                partition, _ -> newest ? new TreeMap<>() : new TreeMap<>(Comparator.reverseOrder()));
     }
 
-    /// Returns one past the highest offset that was dropped for lack of room, or 0.
-    long droppedEnd(int partition) {
-        return droppedEnds.getOrDefault(partition, 0L);
+    Optional<Dropped> dropped(int partition) {
+        return Optional.ofNullable(dropped.get(partition));
     }
 
-    /// Returns whether there is no room for records of this time or older.
-    boolean excludes(long millis) {
-        return (count >= recordsMax || !droppedEnds.isEmpty())
-                && !heads.isEmpty()
-                && millis <= heads.first().millis();
+    /// Returns whether there is no room for a partition's records from one of this time on.
+    boolean excludes(int partition, long millis) {
+        if (!isFull() || heads.isEmpty()) {
+            return dropped.containsKey(partition);
+        }
+        long farthestMillis = heads.first().millis();
+        return dropped.containsKey(partition) || (newest ? millis <= farthestMillis : millis >= farthestMillis);
+    }
+
+    boolean keepsNewest() {
+        return newest;
     }
 
     /// Takes the memory by which the results have grown beyond their largest size so far.

@@ -137,7 +137,7 @@ final class JsonCalls {
         var shown = new ArrayList<ShownRecord>();
         while (!found.isFull() && view.decodingNanos() < RecordSearch.NANOS_MAX) {
             shown.add(view.of(records.get(shown.size())));
-            found.add(0, shown.getLast());
+            found.add(new FoundRecords.Found(0, shown.getLast(), 0));
             found.charge(memory::take);
         }
         return shown;

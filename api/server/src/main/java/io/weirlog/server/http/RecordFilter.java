@@ -4,11 +4,15 @@ import io.weirlog.common.SafeText;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The texts that a record must contain to be found. A header counts as `name: value`.
 record RecordFilter(
         Optional<Predicate<String>> key, Optional<Predicate<String>> value, Optional<Predicate<String>> header) {
     private static final String PUNCTUATION = "{}[]:,";
+    /// JSON within a JSON string has two backslashes.
+    private static final Pattern ESCAPE = Pattern.compile("\\\\{1,2}(?:u(\\p{XDigit}{4})|/)");
 
     static RecordFilter of(Query query) throws HttpRefusal {
         var loose = switch (query.text("match").orElse("exact")) {
@@ -28,15 +32,23 @@ record RecordFilter(
                 .map(part -> loose ? loosely(part) : text -> text.contains(part));
     }
 
-    /// Ignores case and the layout of JSON. Upper case is used because a Greek sigma has two lower cases.
+    /// Ignores case, and the layout and escapes of JSON. Upper case is used because a Greek sigma has two lower cases.
     private static Predicate<String> loosely(String part) {
         var upper = part.toUpperCase(Locale.ROOT);
         var compact = compact(upper.strip());
         var mayBeJson = part.chars().anyMatch(RecordFilter::isPunctuation);
-        return text -> {
+        Predicate<String> found = text -> {
             var searched = text.toUpperCase(Locale.ROOT);
             return searched.contains(upper) || (mayBeJson && compact(searched).contains(compact));
         };
+        return found.or(text -> text.indexOf('\\') >= 0 && found.test(unescaped(text)));
+    }
+
+    private static String unescaped(String text) {
+        return ESCAPE.matcher(text)
+                .replaceAll(escape -> escape.group(1) == null
+                        ? "/"
+                        : Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
     }
 
     /// Removes the white space around JSON's punctuation.

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/// Searches partitions of a topic forwards. It ends when it has found enough, has used its time or its bytes, or has
-/// reached the end of each partition.
+/// Searches partitions of a topic forwards. It ends when it has used its time or its bytes, or when each partition has
+/// reached its end or records that are too new for the result.
 final class RecordSearch {
     private static final int FETCH_BYTES = JsonCalls.FETCH_BYTES_MAX;
     private static final int PARTITION_BYTES_MIN = 16 << 10;
@@ -49,7 +49,10 @@ final class RecordSearch {
     private final Map<Integer, Long> ends;
 
     private final Map<Integer, Scanned> scannedByPartition = new HashMap<>();
-    private long scannedRecords;
+    /// Whether a partition was left before its end, because the result has no room for its later records.
+    private boolean cut;
+
+    private long deletedOffsets;
     private long scannedBytes;
     /// The part of `scannedBytes` that decoding has added.
     private long decodedBytes;
@@ -77,12 +80,9 @@ final class RecordSearch {
     RecordSearch run(Duration wait) {
         long deadlineNanos = System.nanoTime() + NANOS_MAX;
         var waits = !wait.isZero();
-        while (!found.isFull()
-                && scannedBytes < SCANNED_BYTES_MAX
-                && System.nanoTime() - deadlineNanos < 0
-                && !unread.isEmpty()) {
+        while (scannedBytes < SCANNED_BYTES_MAX && System.nanoTime() - deadlineNanos < 0 && !unread.isEmpty()) {
             var moved = fetch(Duration.ZERO);
-            if (waits && unread.isEmpty() && scannedRecords == 0) {
+            if (waits && unread.isEmpty() && scannedByPartition.isEmpty()) {
                 waits = false;
                 unread.addAll(positions.keySet());
                 unread.removeAll(problems.keySet());
@@ -107,8 +107,8 @@ final class RecordSearch {
                 .setMinBytes(wait.isZero() ? 0 : 1)
                 .setMaxBytes(FETCH_BYTES)
                 .setMaxWait(RecordsJson.proto(wait));
-        // Records past an end offset are discarded, so one partition must not fill the response with them.
-        int bytesEach = ends.isEmpty() ? FETCH_BYTES : Math.max(PARTITION_BYTES_MIN, FETCH_BYTES / unread.size());
+        // One partition must not fill the response with records that lie past its end, or that older ones replace.
+        int bytesEach = Math.max(PARTITION_BYTES_MIN, FETCH_BYTES / unread.size());
         for (var partition : unread) {
             request.addPartitions(FetchPartition.newBuilder()
                     .setTopic(topic)
@@ -145,6 +145,7 @@ final class RecordSearch {
         if (problem.getReason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE) {
             long start = Long.parseLong(problem.getMetadataOrDefault("log_start_offset", "0"));
             if (start > position(partition)) {
+                deletedOffsets += start - position(partition);
                 positions.put(partition, start);
                 return true;
             }
@@ -161,21 +162,26 @@ final class RecordSearch {
         long next = fetched.getNextOffset();
         long limit = ends.getOrDefault(partition, Long.MAX_VALUE);
         for (var stored : fetched.getRecords().getRecordsList()) {
-            if (found.isFull() || stored.getOffset() >= limit || hasDecodedEnough()) {
+            long millis = RecordCodec.millis(stored.getTimestamp());
+            if (!found.keepsNewest() && found.excludes(partition, millis)) {
+                cut = true;
+                positions.put(partition, stored.getOffset());
+                return unread.remove(partition);
+            }
+            if (stored.getOffset() >= limit || hasDecodedEnough()) {
                 next = stored.getOffset();
                 break;
             }
-            scannedRecords++;
             scannedBytes += stored.getSerializedSize();
-            scannedByPartition.merge(
+            var scanned = scannedByPartition.merge(
                     partition,
-                    new Scanned(1, RecordCodec.millis(stored.getTimestamp())),
+                    new Scanned(1, millis),
                     (before, _) -> new Scanned(before.records + 1, before.firstMillis));
             var shown = view.of(stored);
             decodedBytes += shown.decodedBytes();
             scannedBytes += shown.decodedBytes();
             if (filter.takes(shown)) {
-                found.add(partition, shown);
+                found.add(new FoundRecords.Found(partition, shown, scanned.records - 1));
                 if (shown.decodedBytes() > 0) {
                     found.charge(memory);
                 }
@@ -214,7 +220,25 @@ final class RecordSearch {
         return scannedBytes;
     }
 
+    /// Returns whether no partition was left for lack of time.
+    boolean isComplete() {
+        return unread.isEmpty();
+    }
+
+    SortedMap<Integer, Problem> problems() {
+        return problems;
+    }
+
+    /// Returns the result of a search for the oldest records. Those from a dropped one on belong to the next search.
     SearchResult result() {
-        return new SearchResult(found, positions, unread.isEmpty(), scannedRecords, problems);
+        var next = new TreeMap<>(positions);
+        long scanned = 0;
+        for (var each : scannedByPartition.entrySet()) {
+            var dropped = found.dropped(each.getKey());
+            dropped.ifPresent(one -> next.put(each.getKey(), one.offset()));
+            scanned += dropped.map(FoundRecords.Dropped::rank).orElse(each.getValue().records);
+        }
+        var atEnd = isComplete() && !cut && next.equals(positions);
+        return new SearchResult(found, next, atEnd, scanned, deletedOffsets, problems);
     }
 }

@@ -9,12 +9,15 @@ import java.util.stream.Collectors;
 /// The outcome of a search in either direction.
 ///
 /// @param next the offset of each partition at which newer records begin
+/// @param scannedRecords the records that the cursor has passed, so that the sum over all pages counts each once
+/// @param deletedOffsets the offsets after the given cursor that were deleted before the search reached them
 /// @param problems the errors of the partitions that could not be read
 record SearchResult(
         FoundRecords found,
         SortedMap<Integer, Long> next,
         boolean atEnd,
         long scannedRecords,
+        long deletedOffsets,
         SortedMap<Integer, Problem> problems) {
 
     /// Returns the answer without its records.
@@ -30,6 +33,9 @@ record SearchResult(
         json.addProperty("next", cursor(next));
         json.addProperty("at_end", atEnd);
         json.addProperty("scanned_records", scannedRecords);
+        if (deletedOffsets > 0) {
+            json.addProperty("deleted_offsets", deletedOffsets);
+        }
         if (!problems.isEmpty()) {
             var errors = new JsonObject();
             problems.forEach((partition, error) -> errors.add(partition.toString(), HttpErrors.error(error)));
