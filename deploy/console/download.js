@@ -7,7 +7,7 @@ const [address, folder] = process.argv.slice(2);
 await browse(address, async page => {
   const {go, press} = person(page, address, folder);
   await go('topics/orders', /orders/);
-  const [download] = await Promise.all([page.waitForEvent('download'), press('Download the list')]);
+  const [download] = await Promise.all([page.waitForEvent('download'), press('Download all')]);
   await download.saveAs(`${folder}/orders.jsonl`);
 
   await go('topics/orders/configs', /orders/);

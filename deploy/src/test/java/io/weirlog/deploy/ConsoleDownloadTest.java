@@ -3,6 +3,7 @@ package io.weirlog.deploy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Replays the console's download of seeded records through `produce`, and compares the two topics.
+/// How the console lists, downloads and writes records, in a browser.
 @Timeout(240)
 @Tag("side-by-side")
 @Tag("long")
@@ -36,6 +37,7 @@ class ConsoleDownloadTest {
     private final Random random = new Random(SEED);
     private String brokers = "";
 
+    /// Replays a download of seeded records through `produce`, and compares the two topics.
     @Test
     @Needs(Tool.BROWSER)
     void aDownloadReplaysInOrderAndConfigsShowUnits(@TempDir Path folder) throws Exception {
@@ -49,6 +51,35 @@ class ConsoleDownloadTest {
             assertAll(
                     () -> assertEquals(original, written("copy", folder.resolve("orders.jsonl")), "seed " + SEED),
                     () -> assertEquals("604800000 (7 d) default; 16777216 (16.0 MiB); -1 default", configs));
+        }
+    }
+
+    @Test
+    @Needs(Tool.BROWSER)
+    void recordsAreWholeAndWrittenAsShown(@TempDir Path folder) throws Exception {
+        var data = folder.resolve("data").toString();
+        try (var node = Run.weirlog("dev", "--data-dir", data, "--port", "0", "-c", "schemas.port=0")) {
+            assertEquals(
+                    "records are whole, and written as they are shown",
+                    ConsoleTest.browse("records.js", node, folder.resolve("pictures")));
+        }
+    }
+
+    @Test
+    @Timeout(480)
+    @Needs(Tool.BROWSER)
+    void aDownloadOutlastsALeader(@TempDir Path folder) throws Exception {
+        var network = "127.68." + Networks.claim() + ".";
+        var settings = List.of("http.port=7180", "http.records.enable=true");
+        try (var servers = new ServerProcesses(folder, 3, id -> network + id, _ -> List.of(), settings)) {
+            servers.startAll();
+            var command = "node long-download.js http://%s:7180/ %d"
+                    .formatted(network + 1, servers.run(3).pid());
+            try (var browser = Run.shell(command, Repository.ROOT.resolve("deploy/console"))) {
+                var lines = browser.success(420);
+                System.out.println(lines.getFirst());
+                assertEquals("the file has exactly the matches", lines.getLast());
+            }
         }
     }
 

@@ -20,7 +20,9 @@ public final class Changes {
     }
 
     public static Optional<Message> request(Change change) {
-        return change.getAllFields().values().stream().map(Message.class::cast).findAny();
+        return Optional.ofNullable(Change.getDescriptor()
+                        .findFieldByNumber(change.getCallCase().getNumber()))
+                .map(field -> (Message) change.getField(field));
     }
 
     /// Returns the method's empty request.

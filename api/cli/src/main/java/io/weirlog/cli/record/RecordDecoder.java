@@ -8,6 +8,7 @@ import io.weirlog.cli.support.Quantities;
 import io.weirlog.client.ConsumerRecord;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.schemas.ParsedSchema;
+import io.weirlog.schemas.SchemaEncoder;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.server.text.Decoding;
@@ -103,7 +104,7 @@ final class RecordDecoder {
     }
 
     Decoding decode(byte[] bytes) {
-        if (bytes.length < RecordPart.PREFIX_BYTES || bytes[0] != RecordPart.MAGIC) {
+        if (bytes.length < SchemaEncoder.PREFIX_BYTES || bytes[0] != SchemaEncoder.MAGIC) {
             return new Decoding.Failed("it does not begin with byte 0 and a schema's id");
         }
         var payload = ByteBuffer.wrap(bytes).position(1);

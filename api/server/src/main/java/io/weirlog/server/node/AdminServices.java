@@ -18,6 +18,7 @@ import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
 import io.weirlog.server.grpc.admin.RecordSkips;
 import io.weirlog.server.grpc.admin.SettingsApi;
 import io.weirlog.server.grpc.plan.PlanApi;
+import io.weirlog.server.grpc.plan.RecordPlans;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
 import io.weirlog.server.replication.LostOffsets;
@@ -46,7 +47,8 @@ final class AdminServices implements BrokerPart {
             BrokerContext broker,
             StatusServices status,
             List<ServerServiceDefinition> others,
-            BackupContext.Delays delays)
+            BackupContext.Delays delays,
+            RecordPlans.Services records)
             throws NodeStartException {
         var topics = broker.topics;
         var metadata = broker.metadata;
@@ -105,7 +107,7 @@ final class AdminServices implements BrokerPart {
                         Stream.of(backups.definition(status.flushes), trash.definition(), mirror.definition()))
                 .toList();
         var plans = new PlanApi(
-                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access, status.reports),
+                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access, status.reports, records),
                 Stream.concat(others.stream(), served.stream()).toList(),
                 dry -> new AccessApi(topics, dry, propagation, broker.access, capacity, executor).definition());
         forClients =

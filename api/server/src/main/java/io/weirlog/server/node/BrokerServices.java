@@ -10,6 +10,7 @@ import io.weirlog.server.backup.BackupContext;
 import io.weirlog.server.grpc.RehearsalGate;
 import io.weirlog.server.grpc.SiteGate;
 import io.weirlog.server.grpc.auth.AccessControl;
+import io.weirlog.server.grpc.plan.RecordPlans;
 import io.weirlog.server.listener.ServedBroker;
 import io.weirlog.server.memory.MemoryPlan;
 import io.weirlog.server.partition.PartitionReads;
@@ -62,7 +63,8 @@ final class BrokerServices implements AutoCloseable {
                     status,
                     backupServices,
                     new BackupContext.Delays(
-                            coordinators.movers.puts()::restore, status.observations::takeDelayedCensus));
+                            coordinators.movers.puts()::restore, status.observations::takeDelayedCensus),
+                    new RecordPlans.Services(data.producer, coordinators.schemas.cache()));
             parts = List.of(data, coordinators, status, admin);
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();

@@ -19,6 +19,7 @@ import io.weirlog.v1.Plan;
 import io.weirlog.v1.PlanPart;
 import io.weirlog.v1.PlanTerms;
 import io.weirlog.v1.PlanTone;
+import io.weirlog.v1.RecordEncoding;
 import io.weirlog.wire.Changes;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +76,10 @@ final class Draft<R extends Message> {
 
     PlanApi.Broker broker() {
         return reach.broker;
+    }
+
+    RecordEncoding encoding() {
+        return agreed.getChange().getEncoding();
     }
 
     MetadataImage image() {
@@ -244,7 +249,7 @@ final class Draft<R extends Message> {
         }
         if (hasWork) {
             plan.getTermsBuilder()
-                    .setChange(Changes.of(pinned))
+                    .setChange(agreed.getChange().toBuilder().clearCall().mergeFrom(Changes.of(pinned)))
                     .setFacts(facts.hash().toString())
                     .putAllLosses(losses);
         }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 /// That call, and each read of a planner, passes the same rights, audit trail and gates as the client's own calls.
 public final class PlanApi {
     static final Map<Class<?>, Planner<?, ?>> PLANNERS = Stream.of(
-                    TopicPlans.ALL, GroupPlans.ALL, AccessPlans.ALL, ClusterPlans.ALL)
+                    TopicPlans.ALL, GroupPlans.ALL, AccessPlans.ALL, ClusterPlans.ALL, RecordPlans.ALL)
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableMap(
                     planner -> Changes.prototype(planner.method()).getClass(), Function.identity()));
@@ -56,7 +56,12 @@ public final class PlanApi {
     private final NestedCalls dryCalls;
 
     /// What planners may read directly. They must check the caller's right to see it.
-    public record Broker(TopicLookup topics, LiveConfig config, AccessControl access, BrokerReports reports) {}
+    public record Broker(
+            TopicLookup topics,
+            LiveConfig config,
+            AccessControl access,
+            BrokerReports reports,
+            RecordPlans.Services records) {}
 
     /// @param dryService creates a service whose requests have no `validate_only`, on a client that commits nothing
     public PlanApi(

@@ -5,6 +5,7 @@ import io.weirlog.memory.WorkMemory;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.Compression;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.partition.BatchAppends;
@@ -96,6 +97,32 @@ final class Appender {
                 yield shares.size();
             }
         };
+    }
+
+    /// Runs the checks that need no leader on plain records for one partition, and appends nothing.
+    CompletableFuture<Optional<Problem>> check(ClientAppend order) {
+        return switch (prepare(order)) {
+            case Prepared.Refused(var problem) -> CompletableFuture.completedFuture(Optional.of(problem));
+            case Prepared.Batches(var shares) -> {
+                shares.forEach(share -> share.batch.memory().release());
+                yield check(shares.getFirst().batch);
+            }
+        };
+    }
+
+    private CompletableFuture<Optional<Problem>> check(CheckedBatch batch) {
+        var id = batch.append().id();
+        var refusal = batch.schemas().isPresent()
+                ? appends.schemas()
+                        .refusal(batch.schemas().get(), batch.append().deadlineNanos())
+                : CompletableFuture.completedFuture(Optional.<AppendRefusal>empty());
+        var importing = topics.image()
+                .topic(id.topicId())
+                .filter(topic -> settings.of(topic).logConfig().importing())
+                .map(topic -> ServerProblems.importing(topic.name()));
+        return refusal.thenApply(found -> found.map(one -> AppendProblems.of(topics, batch.topic(), id, one))
+                .or(() -> importing)
+                .or(() -> appends.quotas().problem(batch.topic())));
     }
 
     private AppendResult.Builder result(Share share, LeaderAnswer answer) {

@@ -21,6 +21,7 @@ import io.weirlog.v1.AppendOutcome;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
@@ -109,6 +110,11 @@ public final class ProducerApi implements AutoCloseable {
     /// Appends for a caller in this process.
     public CompletableFuture<AppendResponse> append(AppendRequest request) {
         return ServiceBuilder.responseOf(response -> append(appender, Framed.of(request), response));
+    }
+
+    /// Returns why a client's plain records for one partition would be refused, as far as this broker can tell.
+    public CompletableFuture<Optional<Problem>> check(AppendRequest request) {
+        return appender.check(ClientAppend.of(Framed.of(request)));
     }
 
     /// Appends on the broker's own behalf: also to `__delayed`, and within a Write regardless of quotas.

@@ -29,6 +29,7 @@ let opened = () => {};
  * @param {(values: Values, set: (changed: Partial<Values>) => void) => unknown} [action.fields]
  * @param {string | ((values: Values) => string)} [action.call] such as 'AdminService/CreateTopic'
  * @param {(values: Values) => object | Promise<object>} [action.request] the request of that call
+ * @param {(values: Values) => object} [action.encoding] the parts of an appended record that the broker encodes
  * @param {(report: string, response: any, values: Values) => unknown} [action.done] replaces the broker's report
  * @param {(values: Values) => Promise<unknown>} [action.resume] continues a change that has outlasted its call
  * @param {(values: Values) => Promise<unknown>} [action.plan] without `call`: a preview, or a string if there is nothing to do

@@ -69,8 +69,6 @@ export function search(topic, parameters, signal) {
   return post(topicPath(topic) + '/search', Object.fromEntries(given), signal);
 }
 
-export const append = (topic, request) => post(`${topicPath(topic)}/records`, request);
-
 let served = {records: false, append: false, masks: false, schemas: false, calls: new Set()};
 
 /** Fetches the calls and features that this broker offers. */

@@ -49,10 +49,10 @@ export const copyButton = (title, text, label = title) => h(Copy, {title, text, 
 
 /**
  * @param {string} name of the file
- * @param {string} text
+ * @param {BlobPart} content
  */
-export function download(name, text) {
-  const href = URL.createObjectURL(new Blob([text], {type: 'application/octet-stream'}));
+export function download(name, content) {
+  const href = URL.createObjectURL(new Blob([content], {type: 'application/octet-stream'}));
   Object.assign(document.createElement('a'), {href, download: name}).click();
   URL.revokeObjectURL(href);
 }

@@ -32,9 +32,10 @@ export class Stale {
  *
  * @template Values
  * @param {{call: string | ((values: Values) => string), request: (values: Values) => object | Promise<object>,
- *   done?: (report: string, response: any, values: Values) => unknown, resume?: (values: Values) => Promise<unknown>}} action
+ *   done?: (report: string, response: any, values: Values) => unknown, resume?: (values: Values) => Promise<unknown>,
+ *   encoding?: (values: Values) => object}} action
  */
-export function brokersPlan({call, request, done = report => report, resume}) {
+export function brokersPlan({call, request, done = report => report, resume, encoding}) {
   /** @type {Plan['terms']} */
   let terms;
   /** A plan does not return the hashes of a password or a token. */
@@ -53,7 +54,7 @@ export function brokersPlan({call, request, done = report => report, resume}) {
       /** @type {{verifiers?: unknown, sha256?: string}} */
       const asked = await request(values);
       secrets = {verifiers: asked.verifiers, sha256: asked.sha256};
-      return show((await rpc('PlanService/PlanChange', {change: {[field]: asked}})).plan);
+      return show((await rpc('PlanService/PlanChange', {change: {[field]: asked, encoding: encoding?.(values)}})).plan);
     },
     /** @param {Values} values */
     async apply(values) {

@@ -16,16 +16,20 @@ import {writeRecord} from './write-record.js';
 /** @param {Found} record */
 export const id = record => `${record.partition}-${record.offset}`;
 
-/**
- * Saves records as lines of JSON, which `weirlog produce` reads. They are in log order, so a replay ends with each key's
- * newest value.
- *
- * @param {string} name of the file, without its ending
- * @param {Found[]} records
- */
-export const save = (name, records) => download(name + '.jsonl', [...records]
-  .sort((one, other) => one.partition - other.partition || one.offset - other.offset)
-  .map(one => JSON.stringify({...one, decoded_key: undefined, decoded_value: undefined}) + '\n').join(''));
+/** @type {(one: Found, other: Found) => number} */
+export const oldestFirst = (one, other) =>
+  Date.parse(one.timestamp) - Date.parse(other.timestamp) || one.partition - other.partition || one.offset - other.offset;
+
+/** @param {Bytes | undefined} bytes */
+const size = bytes => (typeof bytes === 'string' ? bytes : bytes?.base64 ?? '').length;
+
+/** @type {(record: Found) => number} The characters that a record takes in the page's memory. */
+export const recordSize = ({key, value, headers, decoded_key, decoded_value}) =>
+  headers.reduce((sum, one) => sum + one.key.length + size(one.value),
+    size(key) + size(value) + size(decoded_key?.json) + size(decoded_value?.json));
+
+/** @type {(record: Found) => string} A line of JSON, as `weirlog produce` reads it. */
+export const line = record => JSON.stringify({...record, decoded_key: undefined, decoded_value: undefined}) + '\n';
 
 /** @type {(decoded: Decoded) => boolean} A cluster without a registry needs no word about decoding. */
 const matters = decoded => servesSchemas() || Boolean(decoded.masked);
@@ -77,7 +81,7 @@ export function opened(topic, record, written) {
       !decoded?.masked
         && (typeof value === 'string' ? copyButton('Copy the value', () => value) : value && copyButton('Copy as base64', () => value.base64)),
       copyButton('Copy a link', () => new URL(recordLink(topic, partition, offset), location.href).href),
-      button({type: 'button', onClick: () => save(`${topic}-${id(record)}`, [record])}, 'Download'),
+      button({type: 'button', onClick: () => download(`${topic}-${id(record)}.jsonl`, line(record))}, 'Download'),
       servesAppends() && may('WRITE', 'TOPIC')
         && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
     dl({class: 'record'},

@@ -1,13 +1,15 @@
 // Looks through a topic's records, and follows new ones.
 // @ts-nocheck
-import {Component, a, button, div, form, input, label, link, option, select, span, table, tbody, th, thead, tr}
+import {Component, a, button, div, form, h, input, label, link, option, select, span, table, tbody, td, th, thead, tr}
   from '../js/dom.js';
 import {decoding, search, servesSchemas} from '../js/api.js';
 import {count, fromField, plural, timeTitle, toField} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
-import {searchLink} from '../js/route.js';
-import {id, opened, row, save} from './record.js';
+import {recordLink, searchLink} from '../js/route.js';
+import {mayPass, pause, positions} from './cursor.js';
+import {Download} from './download.js';
+import {id, oldestFirst, opened, recordSize, row} from './record.js';
 import {writeRecord} from './write-record.js';
 
 const PAGE = 50;
@@ -15,20 +17,11 @@ const PAGE_CHARACTERS = 2e6;
 /** Older records are dropped beyond these limits on count and size. */
 const KEPT = 500;
 const KEPT_CHARACTERS = 32e6;
-/** The interval between polls for new records. */
-const PAUSE_MILLIS = 1000;
-/** If the page was hidden for this long, following resumes at the newest records. */
-const AWAY_MILLIS = 20000;
 /** A search pauses after this time, and continues when asked. */
 const SEARCH_MILLIS = 10000;
 
 /** The fields of the form, which are also the parameters in the URL. That has UTC, so links work in any zone. */
 const DEFAULTS = {from: 'newest', at: '', offset: '', partitions: '', key: '', value: '', header: '', isolation: 'read_committed'};
-
-const size = value => value === null ? 0 : (value.base64 ?? value).length;
-
-const recordSize = ({key, value, headers, decoded_key, decoded_value}) => headers.reduce((sum, one) => sum + one.key.length + size(one.value),
-  size(key) + size(value) + size(decoded_key?.json ?? null) + size(decoded_value?.json ?? null));
 
 /** Returns the longest prefix of the records that fits the page's limits. */
 function fitting(records) {
@@ -38,29 +31,25 @@ function fitting(records) {
 }
 
 /** Returns the errors of partitions where the search could not start. This answer's cursor omits them. */
-function unplaced({errors = {}, next}) {
-  const placed = new Set(next.split(',').map(position => position.split(':')[0]));
-  return Object.fromEntries(Object.entries(errors).filter(([partition]) => !placed.has(partition)));
-}
+const unplaced = ({errors = {}, next}) =>
+  Object.fromEntries(Object.entries(errors).filter(([partition]) => !positions(next).has(partition)));
 
-/** Returns whether an error is transient, as during a broker restart or a leader change. */
-const mayPass = error => !(error.status >= 400 && error.status < 500) || error.status === 429 || error.reason === 'NOT_LEADER';
+const visible = () => new Promise(over => document.visibilityState === 'visible' ? over()
+  : document.addEventListener('visibilitychange', over, {once: true}));
 
-/** Waits for PAUSE_MILLIS, and then until the page is visible. */
-const pause = () => new Promise(over => {
-  setTimeout(() => document.visibilityState === 'visible' ? over()
-    : document.addEventListener('visibilitychange', over, {once: true}), PAUSE_MILLIS);
-});
+/** Splits the URL's parameters into those of the search, and the id of the opened record. */
+const parted = query => query.split(/(?:^|&)record=/);
 
 export class Records extends Component {
-  state = {...DEFAULTS, records: []};
+  state = {...DEFAULTS, records: [], gaps: {}};
 
   componentDidMount() {
     this.restore();
   }
 
   componentDidUpdate({query}) {
-    if (query !== this.props.query) {
+    const [searched, record] = parted(this.props.query);
+    if (query !== this.props.query && (parted(query)[0] !== searched || (record && record !== this.state.chosen))) {
       this.restore();
     }
   }
@@ -69,10 +58,25 @@ export class Records extends Component {
   restore() {
     const given = new URLSearchParams(this.props.query);
     const fields = Object.fromEntries(Object.entries(DEFAULTS).map(([name, value]) => [name, given.get(name) ?? value]));
-    this.setState({...fields, at: toField(fields.at)}, () => this.find());
+    this.setState({...fields, at: toField(fields.at)}, () => this.find(false, parted(this.props.query)[1]));
+  }
+
+  /** Opens a record, or none for null. The URL names it, so that it can be shared. */
+  choose(chosen) {
+    const parameters = [parted(this.props.query)[0], chosen && `record=${chosen}`].filter(Boolean).join('&');
+    history.replaceState(null, '', searchLink(this.props.topic.name, {}) + (parameters && '?' + parameters));
+    this.setState({chosen});
+  }
+
+  /** A linked record may lie beyond the first page of its search. */
+  reach(chosen) {
+    if (/^\d+-\d+$/.test(chosen) && !this.state.records.some(one => id(one) === chosen)) {
+      location.replace(recordLink(this.props.topic.name, ...chosen.split('-')));
+    }
   }
 
   componentWillUnmount() {
+    this.left = true;
     this.stop?.abort();
   }
 
@@ -85,14 +89,16 @@ export class Records extends Component {
   }
 
   /** Starts a new search. A live search continues until it is stopped or replaced. */
-  find = (live = false) => {
+  find = (live = false, chosen) => {
     this.stop?.abort();
     this.asked = this.parameters(live);
     this.next = undefined;
     this.previous = undefined;
-    this.setState({records: [], live, busy: true, end: false, chosen: undefined, scanned: 0, older: 0, unread: [], leftOut: 0,
-      undecoded: undefined},
-      () => live ? this.follow() : this.look());
+    if (this.state.chosen && !chosen) {
+      this.choose(undefined);
+    }
+    this.setState({records: [], gaps: {}, live, busy: true, end: false, chosen, found: 0, scanned: 0, older: 0, unread: [],
+      leftOut: 0, undecoded: undefined}, () => live ? this.follow() : this.look(chosen));
   };
 
   submit = event => {
@@ -100,7 +106,7 @@ export class Records extends Component {
     const changed = Object.keys(DEFAULTS).filter(name => this.state[name] !== DEFAULTS[name]);
     const hash = searchLink(this.props.topic.name,
       {...Object.fromEntries(changed.map(name => [name, this.state[name]])), at: fromField(this.state.at)});
-    if ((hash.split('?')[1] ?? '') === this.props.query) {
+    if ((hash.split('?')[1] ?? '') === parted(this.props.query)[0]) {
       this.find();
     } else {
       location.hash = hash;
@@ -126,7 +132,7 @@ export class Records extends Component {
   }
 
   /** The broker searches for two seconds per call, so this repeats the call until it has a page or reaches the end. */
-  look = () => this.run(async signal => {
+  look = linked => this.run(async signal => {
     let found = 0;
     let characters = 0;
     let end = false;
@@ -138,23 +144,21 @@ export class Records extends Component {
       characters += answer.records.reduce((sum, one) => sum + recordSize(one), 0);
       end = backward ? answer.older_offsets === 0 : answer.at_end;
     }
+    this.setState({}, () => this.reach(linked));
   });
 
   follow = () => this.run(async signal => {
     let partitions = this.props.topic.partition_count;
+    let behind = false;
     while (!signal.aborted) {
-      if (partitions !== this.props.topic.partition_count) {
-        partitions = this.props.topic.partition_count;
-        this.next = undefined; // It knows nothing of new ones.
-      }
       try {
+        if (this.next && (behind || partitions !== this.props.topic.partition_count || Object.keys(this.unplaced).length > 0)) {
+          const known = this.props.topic.partition_count;
+          await this.skip(signal);
+          partitions = known;
+        }
         const {at_end: end, records} = await this.ask(signal, this.next && {next: this.next});
-        if (!end && records.length >= PAGE) {
-          this.next = undefined; // More comes than anybody can read: on with the newest.
-        }
-        if (Object.keys(this.unplaced).length > 0) {
-          this.next = undefined; // Until all partitions have a leader again.
-        }
+        behind = !end && records.length >= PAGE; // More comes than anybody can read.
         this.setState({error: undefined});
       } catch (error) {
         if (signal.aborted || !mayPass(error)) {
@@ -162,13 +166,33 @@ export class Records extends Component {
         }
         this.setState({error});
       }
-      const begun = Date.now();
-      await pause();
-      if (!signal.aborted && Date.now() - begun > AWAY_MILLIS) {
-        this.next = undefined;
-      }
+      await pause().then(visible);
     }
   });
+
+  /** Moves the cursor on to the last page before the ends, also in partitions that it did not know yet. */
+  async skip(signal) {
+    const {partitions, isolation} = this.asked;
+    const answer = await search(this.props.topic.name, {from: 'latest', partitions, isolation, max_records: 1}, signal);
+    this.unplaced = unplaced(answer);
+    const [cursor, ends] = [positions(this.next), positions(answer.next)];
+    const behind = [...ends].filter(([partition, end]) => end > (cursor.get(partition) ?? -1));
+    const kept = Math.max(1, Math.floor(PAGE / behind.length));
+    for (const [partition, end] of behind) {
+      const skipped = Math.max(0, end - kept - (cursor.get(partition) ?? 0));
+      cursor.set(partition, (cursor.get(partition) ?? 0) + skipped);
+      this.markGap(skipped);
+    }
+    this.next = [...cursor].map(position => position.join(':')).join();
+  }
+
+  /** Notes skipped offsets above the top record. The id '' stands for the end of the list. */
+  markGap(offsets) {
+    this.setState(({records, gaps}) => {
+      const below = records.length > 0 ? id(records[0]) : '';
+      return {gaps: Object.fromEntries([...records.map(id), ''].map(name => [name, (gaps[name] ?? 0) + (name === below ? offsets : 0)]))};
+    });
+  }
 
   /**
    * @param {AbortSignal} signal
@@ -182,25 +206,24 @@ export class Records extends Component {
     }
     this.next = answer.next;
     this.previous = answer.previous ?? this.previous;
+    if (this.state.live && answer.deleted_offsets) {
+      this.markGap(answer.deleted_offsets);
+    }
     this.setState(state => this.with(answer, state));
     return answer;
   }
 
   /** Merges an answer into the state. Records are sorted newest first, except when reading forward from a position. */
-  with(answer, {records, scanned, leftOut, live, older, undecoded}) {
-    const known = new Set(records.map(id));
-    const found = answer.records.filter(one => !known.has(id(one)));
+  with(answer, {records, found, scanned, leftOut, live, older, undecoded}) {
     const backward = this.asked.from === 'newest';
-    // The broker sorts by time. One partition is shown in the order in which consumers read it.
-    if (!backward && found.every(one => one.partition === found[0].partition)) {
-      found.sort((one, other) => one.offset - other.offset);
-    }
-    const newestFirst = (one, other) =>
-      Date.parse(other.timestamp) - Date.parse(one.timestamp) || other.partition - one.partition || other.offset - one.offset;
-    // Records that were shown make room for the found ones, whatever their timestamps.
-    const kept = () => fitting([...records, ...found].reverse()).reverse();
+    // One partition is shown in the order in which consumers read it.
+    const order = backward ? (one, other) => oldestFirst(other, one)
+      : positions(answer.next).size === 1 ? (one, other) => one.offset - other.offset : oldestFirst;
     return {
-      records: live ? fitting([...found.reverse(), ...records]) : backward ? kept().sort(newestFirst) : kept(),
+      // Records that were shown make room for the found ones, whatever their timestamps.
+      records: live ? fitting([...answer.records.toReversed(), ...records])
+        : fitting([...records, ...answer.records].reverse()).sort(order),
+      found: found + answer.records.length,
       older: answer.older_offsets ?? older,
       // A partition that could not be read keeps its place in the cursor, so the search can continue there.
       end: !answer.errors && (backward ? (answer.older_offsets ?? older) === 0 : answer.at_end),
@@ -211,7 +234,7 @@ export class Records extends Component {
     };
   }
 
-  written = () => this.state.live || this.find();
+  written = () => this.left || this.state.live || this.find();
 
   /** Says where a link to a record has led. */
   origin() {
@@ -255,32 +278,39 @@ export class Records extends Component {
     this.setState({live: false, busy: false});
   };
 
-  status({busy, live, end, records, scanned, unread = [], leftOut, older}) {
+  /** Whether a record that was not decoded may be a match. */
+  searchesDecoded = () => servesSchemas() && Boolean(this.asked.key || this.asked.value);
+
+  status({busy, live, end, records, found, scanned, unread = [], leftOut, older}) {
     return div({class: 'summary', role: 'status'},
       span(live ? 'Following: new records appear on top.' : busy ? `Searching: ${count(scanned)} scanned …`
-        : `${plural(records.length, 'record')} of ${count(scanned)} scanned.`),
+        : `${plural(found, 'record')} of ${count(scanned)} scanned.`),
+      found > records.length && span(`The list keeps the last ${count(records.length)}.`),
       !live && older > 0 && span(`Up to ${plural(older, 'older record')} to go.`),
       leftOut > 0 && span({class: 'tag warn'}, `${plural(leftOut, 'partition')} not searched: name them above`),
       ...unread.map(([partition, error]) => span({class: 'tag bad'}, `Partition ${partition}: ${error.message}`)),
       busy && !live && button({type: 'button', onClick: this.pause}, 'Stop'),
-      !busy && !end && button({type: 'button', onClick: this.look}, 'Continue searching'),
-      !busy && records.length > 1 && button({type: 'button', onClick: () => save(this.props.topic.name, records)}, 'Download the list'));
+      !busy && !end && button({type: 'button', onClick: () => this.look()}, 'Continue searching'),
+      !live && scanned > 0 && (found > 0 || !end)
+        && h(Download, {topic: this.props.topic, asked: this.asked, warns: this.searchesDecoded(), key: 'download'}));
   }
 
   render(_, state) {
     const {first, note} = this.origin();
-    const {records, error, busy, end, chosen = first} = state;
+    const {records, error, busy, end, gaps, chosen = first} = state;
+    const gap = below => gaps[below] > 0
+      && tr({key: below + '^', class: 'gap'}, td({colSpan: 5}, `Up to ${plural(gaps[below], 'record')} skipped here.`));
     const rows = record => id(record) === chosen
-      ? [row(record, true, () => this.setState({chosen: null})), opened(this.props.topic.name, record, this.written)]
-      : [row(record, false, () => this.setState({chosen: id(record)}))];
+      ? [gap(id(record)), row(record, true, () => this.choose(null)), opened(this.props.topic.name, record, this.written)]
+      : [gap(id(record)), row(record, false, () => this.choose(id(record)))];
     return div(this.filters(state),
       error && problem(error),
       note,
-      state.undecoded && servesSchemas() && (this.asked.key || this.asked.value)
+      state.undecoded && this.searchesDecoded()
         && div({class: 'notice warn'}, `Some records were not decoded, so the search may miss them: ${state.undecoded}`),
       records.length > 0 && div({class: 'scroll'}, table({class: 'records', 'aria-label': 'Records'},
         thead(tr(th('Time'), th({class: 'number'}, 'Partition'), th({class: 'number'}, 'Offset'), th('Key'), th('Value'))),
-        tbody(...records.flatMap(rows)))),
+        tbody(...records.flatMap(rows), gap('')))),
       records.length === 0 && !busy && !error
         && (end ? nothing('No record was found.') : nothing('No match so far.', span('The search has not covered the whole topic.'))),
       this.status(state));

@@ -1,12 +1,11 @@
 // Writes one record: a new one, or a copy of one that was found.
-import {div, p, strong} from '../js/dom.js';
-import {append, learn, masksFields, rpc} from '../js/api.js';
-import {act, area, field} from '../js/action.js';
-import {demand} from '../js/rights.js';
-import {bytesOf, isText, whole} from '../js/value.js';
+import {div} from '../js/dom.js';
+import {learn, masksFields, servesSchemas} from '../js/api.js';
+import {act, area, choice, field} from '../js/action.js';
+import {bytesOf, isText} from '../js/value.js';
 
 /** @import {Bytes, Content, Found} from './record.js' */
-/** @typedef {{topic: string, key: string, value: string, header: string, partition: string}} Entries */
+/** @typedef {{topic: string, key: string, value: string, header: string, partition: string, form: string}} Entries */
 
 const MASK = '•••';
 /** Begins a placeholder for bytes that a field of the form cannot hold. */
@@ -14,9 +13,32 @@ const KEPT = '⟨the original bytes';
 
 /** @type {Content} */
 const BLANK = {key: null, value: '', headers: []};
+const LINE_END = /\r\n?|\n/g;
 
 /** @param {Bytes} bytes */
 const editable = bytes => bytes === null ? '' : isText(bytes) ? String(bytes) : `${KEPT}⟩`;
+
+/** @param {Content & Partial<Found>} record what the fields show at first; that of the key has only one line */
+const shown = ({key, value, decoded_key, decoded_value}) => ({
+  key: decoded_key?.json ?? (/[\r\n]/.test(editable(key)) ? `${KEPT}⟩` : editable(key)),
+  value: (decoded_value?.json ?? editable(value)).replace(LINE_END, '\n'),
+});
+
+/**
+ * A text area has only LF. Each line gets the end that it had, and a new line gets that of the line before it.
+ *
+ * @param {string} text
+ * @param {string} original
+ */
+function withLineEnds(text, original) {
+  const [lines, ends] = [original.split(LINE_END), original.match(LINE_END) ?? []];
+  const known = new Map(ends.map((end, at) => [lines[at], end]));
+  let last = ends[0] ?? '\n';
+  return text.split('\n').map((line, at, all) => {
+    last = (line === lines[at] ? ends[at] : known.get(line)) ?? last;
+    return at < all.length - 1 ? line + last : line;
+  }).join('');
+}
 
 /** @type {(value: Bytes, index: number) => string} The number distinguishes headers of one name. */
 const headerValue = (value, index) =>
@@ -55,41 +77,37 @@ function headers(text, originals) {
   });
 }
 
+/** @param {Content} record */
+const isMasked = ({key, value, headers: all}) => masksFields() && [key, value, ...all.map(one => one.value)]
+  .some(bytes => bytes !== null && new TextDecoder().decode(bytesOf(bytes)).includes(MASK));
+
+/** @param {Bytes} bytes */
+const base64 = bytes => bytes === null ? undefined : btoa(Array.from(bytesOf(bytes), byte => String.fromCharCode(byte)).join(''));
+
+/** @type {(entries: Entries, original: Content) => {key: boolean, value: boolean}} Only these parts may be encoded. */
+const typedParts = ({key, value}, original) =>
+  ({key: key !== shown(original).key, value: value !== shown(original).value || original === BLANK || original.value === null});
+
 /**
  * Unchanged fields keep their exact bytes, null included.
  *
  * @param {Entries} entries
  * @param {Content} original
- * @returns {Content}
  */
-const content = ({key, value, header}, original) => ({
-  key: key === editable(original.key) ? original.key : edited(key) || null,
-  value: value === editable(original.value) ? original.value : edited(value),
-  headers: headers(header, original.headers),
-});
-
-/** @param {Content} record */
-const isMasked = ({key, value, headers: all}) => masksFields() && [key, value, ...all.map(one => one.value)]
-  .some(bytes => bytes !== null && new TextDecoder().decode(bytesOf(bytes)).includes(MASK));
-
-/**
- * @param {Entries} entries
- * @param {Content} record
- */
-async function plan({topic: name, partition}, record) {
+async function request(entries, original) {
+  const {topic, key, value, header, partition, form} = entries;
+  const typed = typedParts(entries, original);
+  const record = {
+    key: typed.key ? edited(key) || null : original.key,
+    value: form === 'tombstone' ? null : typed.value ? withLineEnds(edited(value), editable(original.value)) : original.value,
+    headers: headers(header, original.headers),
+  };
   await learn(); // The broker may have restarted with masks since the page was loaded.
   if (isMasked(record)) {
     throw new Error(`The record has masked fields. Readers would get ${MASK} in place of their values: replace or remove them.`);
   }
-  await demand('WRITE', 'TOPIC', name);
-  const {topic} = await rpc('AdminService/DescribeTopic', {name, max_partitions: 0});
-  if (Number(partition) >= topic.partition_count) {
-    throw new Error(`${name} has the partitions 0 to ${topic.partition_count - 1}.`);
-  }
-  return div(p('All readers of ', strong(name), ' get this record, in ',
-    strong(partition ? `partition ${partition}`
-      : record.key === null ? 'a partition that the broker chooses' : 'the partition of its key'), ':'),
-  whole(record.value));
+  const sent = {key: base64(record.key), value: base64(record.value), headers: record.headers.map(one => ({...one, value: base64(one.value)}))};
+  return {topic, partition: partition || undefined, records: {records: [sent]}};
 }
 
 /**
@@ -99,24 +117,28 @@ async function plan({topic: name, partition}, record) {
  */
 export function writeRecord(name, written, found) {
   const original = found ?? BLANK;
+  const own = String(found?.partition ?? '');
+  const forms = servesSchemas() ? [['text', 'Text, encoded by its schema'], ['raw', 'Text, never encoded']] : [['text', 'Text']];
   act({
     title: found ? `Send record ${found.offset} of ${name}-${found.partition} again` : `Write a record to ${name}`,
     verb: 'Write it',
-    initial: {topic: name, key: editable(original.key), value: editable(original.value),
-      header: original.headers.map(headerLine).join('\n'), partition: String(found?.partition ?? '')},
+    initial: {topic: name, ...shown(original), header: original.headers.map(headerLine).join('\n'), partition: own,
+      form: original.value === null ? 'tombstone' : 'text'},
     fields: (values, set) => div(
       found && field('Topic', values.topic, topic => set({topic, partition: ''}), {required: true}),
-      field('Key', values.key, key => set({key}), {autofocus: true, hint: 'Empty: none.'}),
-      area('Value', values.value, value => set({value})),
+      field('Key', values.key, key => set({key, partition: values.partition === own ? '' : values.partition}),
+        {autofocus: true, hint: 'Empty: none.'}),
+      choice('Write as', values.form, form => set({form}), [...forms, ['tombstone', 'Tombstone (null)']]),
+      values.form !== 'tombstone' && area('Value', values.value, value => set({value})),
       area('Headers', values.header, header => set({header}), {rows: 2, placeholder: 'from: shop', hint: 'One per line.'}),
       field('Partition', values.partition, partition => set({partition}), {inputMode: 'numeric', pattern: '[0-9]*',
         hint: 'Empty: by the key, or any.'})),
-    plan: async values => plan(values, content(values, original)),
-    apply: async values => {
-      const {results} = await append(values.topic,
-        {records: [content(values, original)], partition: values.partition ? Number(values.partition) : undefined});
+    call: 'ProducerService/Append',
+    request: values => request(values, original),
+    encoding: values => values.form === 'raw' ? {} : typedParts(values, original),
+    done: report => {
       written?.();
-      return `Written to partition ${results[0].partition}, offset ${results[0].base_offset}.`;
+      return report;
     },
   });
 }
