@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "completion",
         description = {
-            "Print a script that completes commands and options.",
+            "Print a script that completes commands, options, and the names of topics, groups and queues.",
             "In bash or zsh: source <(weirlog completion bash)"
         })
 final class CompletionCommand extends BaseCommand {
@@ -25,7 +25,8 @@ final class CompletionCommand extends BaseCommand {
     public Integer call() {
         switch (shell) {
             // In zsh the script turns on completion in bash's style first.
-            case BASH, ZSH -> streams().out().print(AutoComplete.bash("weirlog", root().commandLine()));
+            case BASH, ZSH ->
+                streams().out().print(AutoComplete.bash("weirlog", root().commandLine()) + NameCompletion.SCRIPT);
         }
         return ExitCode.OK;
     }

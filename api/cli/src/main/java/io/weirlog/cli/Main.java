@@ -31,6 +31,11 @@ public final class Main {
 
     /// Returns the exit code.
     public static int run(Streams streams, String... arguments) {
+        if (arguments.length == 2 && arguments[0].equals(NameCompletion.CALL)) {
+            NameCompletion.print(streams, arguments[1]);
+            streams.out().flush();
+            return CommandLine.ExitCode.OK;
+        }
         int code;
         try {
             var words = Aliases.commandFirst(List.of(arguments));
@@ -63,7 +68,7 @@ public final class Main {
         return commandLine(streams, Subcommands.ALL);
     }
 
-    private static CommandLine commandLine(Streams streams, List<Subcommands.Entry> subcommands) {
+    static CommandLine commandLine(Streams streams, List<Subcommands.Entry> subcommands) {
         var root = new WeirlogCommand(streams);
         var errors = new ErrorLines(root);
         var commandLine = new CommandLine(root);

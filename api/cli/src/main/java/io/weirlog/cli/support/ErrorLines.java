@@ -75,7 +75,7 @@ public final class ErrorLines implements IParameterExceptionHandler, IExecutionE
         return exitCode(failure);
     }
 
-    private static Optional<BootstrapOption> connectionOf(CommandSpec command) {
+    public static Optional<BootstrapOption> connectionOf(CommandSpec command) {
         return command.userObject() instanceof BootstrapOption connection
                 ? Optional.of(connection)
                 : command.mixins().values().stream()
