@@ -453,7 +453,8 @@ class ArchitectureTest {
                 "RelayedFetch",
                 "RoutedTake",
                 "SegmentAges",
-                "VoterChanges");
+                "VoterChanges",
+                "WriteAppends");
         assertEquals(exempt, Schedules.unguardedLoops(WEIRLOG));
     }
 

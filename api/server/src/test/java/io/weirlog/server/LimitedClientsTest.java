@@ -38,7 +38,10 @@ import io.weirlog.v1.ProduceAppend;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
+import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuotaSubject;
+import io.weirlog.v1.Record;
 import io.weirlog.wire.Problems;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -172,6 +175,13 @@ class LimitedClientsTest {
         assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, problem.getReason());
         assertTrue(problem.getRetryDelay().getSeconds() > 100, problem::toString);
         assertEquals("bytes_written_per_second", problem.getMetadataOrThrow("quota"));
+
+        var stub = caller.within(QueueServiceGrpc.newBlockingStub(caller.channel), 20_000);
+        var put = PutRequest.newBuilder().setTopic(TOPIC).addRecords(Record.getDefaultInstance());
+        var ofPut = Problems.fromThrowable(refused(() -> stub.put(put.build())));
+        assertEquals(Status.Code.UNAVAILABLE.value(), ofPut.getCode());
+        assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, ofPut.getReason());
+        assertEquals("NOT_APPENDED", ofPut.getMetadataOrThrow(Problems.OUTCOME_KEY));
         limit("hopeless", "bytes_written_per_second", 1_000_000);
         caller.append(10, 20_000);
     }

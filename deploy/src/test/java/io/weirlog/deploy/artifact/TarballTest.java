@@ -134,6 +134,7 @@ class TarballTest {
                 "share/doc/guides/install.md",
                 "share/doc/internals/formats.md",
                 "share/proto/weirlog/v1/quorum.proto",
+                "share/proto/weirlog/v1/service_config.json",
                 "runtime/legal/java.base/LICENSE")) {
             assertTrue(Files.isRegularFile(home.resolve(file)), file);
         }

@@ -5,9 +5,9 @@ import com.google.protobuf.Duration;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.InitTransactionsRequest;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.TopicRecords;
@@ -101,7 +101,7 @@ final class Flood implements AutoCloseable {
                 return;
             } catch (StatusRuntimeException e) {
                 if (attempt == ATTEMPTS_MAX
-                        || e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                        || Problems.fromThrowable(e).getReason() == ErrorReason.ERROR_REASON_OVERLOADED
                         || !Problems.fromThrowable(e).hasRetryDelay()) {
                     throw e;
                 }

@@ -8,7 +8,6 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -99,7 +98,7 @@ final class GreedyTeam implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 var problem = Problems.fromThrowable(e);
                 refusal.set(Optional.of(problem.getMessage()));
-                return !problem.hasRetryDelay() || e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+                return !problem.hasRetryDelay() || Refusal.isOfRoom(problem);
             }
             return true;
         });

@@ -3,7 +3,6 @@ package io.weirlog.deploy.room;
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
@@ -27,13 +26,23 @@ final class Refusal extends RuntimeException {
             } catch (StatusRuntimeException e) {
                 last[0] = Problems.fromThrowable(e);
                 assertTrue(last[0].hasRetryDelay(), () -> "the error is not retriable: " + e);
-                if (e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                if (isOfRoom(last[0])) {
                     throw new Refusal(last[0].getMessage());
                 }
                 return false;
             }
         });
         return answers.getFirst();
+    }
+
+    static boolean isOfRoom(Problem problem) {
+        return switch (problem.getReason()) {
+            case ERROR_REASON_OVERLOADED,
+                    ERROR_REASON_QUOTA_FULL,
+                    ERROR_REASON_QUOTA_EXCEEDED,
+                    ERROR_REASON_DISK_FULL -> true;
+            default -> false;
+        };
     }
 
     boolean names(String... words) {

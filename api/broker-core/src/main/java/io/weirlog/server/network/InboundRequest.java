@@ -202,6 +202,10 @@ public final class InboundRequest extends ServerStreamTracer {
         return ended ? 0 : arriving + complete + frames * FRAME_BYTES + sharedBytes;
     }
 
+    String method() {
+        return method;
+    }
+
     int streamId() {
         return streamId;
     }

@@ -340,13 +340,15 @@ final class InboundRequests extends Http2FrameListenerDecorator {
     ///
     /// @param error the reset code, which the client sees if the trailers do not arrive
     private Http2Exception refusal(ChannelHandlerContext context, int streamId, Problem problem, Http2Error error) {
-        var status = Problems.toStatus(problem);
+        var stream = handler.connection().stream(streamId);
+        var request = request(stream);
+        var status = Problems.toStatus(
+                request == null ? problem : RepeatRule.decide(request.method(), problem, stream.isHeadersSent()));
         var trailers = Status.trailersFromThrowable(status);
         var metadata = trailers == null ? new Metadata() : trailers;
         metadata.put(InternalStatus.CODE_KEY, status.getStatus());
         metadata.put(InternalStatus.MESSAGE_KEY, problem.getMessage());
         var headers = new DefaultHttp2Headers();
-        var stream = handler.connection().stream(streamId);
         if (stream != null && !stream.isHeadersSent()) {
             headers.status("200").set("content-type", "application/grpc");
         }

@@ -24,10 +24,12 @@ import io.weirlog.server.partition.AppendProblems;
 import io.weirlog.server.partition.RestoredTopics;
 import io.weirlog.server.partition.SchemaGate;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.transaction.HeldRequest;
 import io.weirlog.server.transaction.ServiceLogs;
+import io.weirlog.server.transaction.TransactionProblems;
 import io.weirlog.server.transaction.WritePlan;
 import io.weirlog.server.transaction.WritePlans;
 import io.weirlog.v1.AppendRequest;
@@ -264,16 +266,33 @@ public final class Puts {
         }
 
         private CompletableFuture<PutResponse> write(List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
-            if (parts.size() == 1 && !request.hasRequestId()) {
-                begun.run();
-                var part = parts.getFirst();
-                return logs.append(part.append(millisLeft()).build())
-                        .thenApply(response -> response(written(part, response)));
+            if (parts.size() > 1 || request.hasRequestId()) {
+                return inTransaction(parts, logs, begun);
             }
+            begun.run();
+            var part = parts.getFirst();
+            return logs.append(part.append(millisLeft()).build())
+                    .thenApply(response -> response(written(part, response)))
+                    .exceptionallyComposeAsync(
+                            failure -> Relay.problem(topics.self(), failure).getReason()
+                                            == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
+                                    ? inTransaction(parts, logs, () -> {})
+                                    : CompletableFuture.failedFuture(failure),
+                            inContext);
+        }
+
+        private CompletableFuture<PutResponse> inTransaction(
+                List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
             var key = new WriteKey(
                     Uuids.uuid(request.getRequestId()).orElseGet(UUID::randomUUID), WritePlans.hash(request));
             var plan = new WritePlan(Optional.of(key), parts, Optional.empty(), Optional.empty(), millisLeft());
-            return broker.writes().write(plan, logs, begun).thenApply(this::response);
+            return broker.writes()
+                    .write(plan, logs, begun)
+                    .thenApply(this::response)
+                    .exceptionallyCompose(failure -> request.hasRequestId()
+                            ? CompletableFuture.failedFuture(failure)
+                            : ProblemException.failed(
+                                    TransactionProblems.ofOnlyAttempt(Relay.problem(topics.self(), failure))));
         }
 
         private PutResponse response(WriteResponse written) {

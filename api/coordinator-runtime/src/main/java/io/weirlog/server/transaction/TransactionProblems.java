@@ -161,6 +161,15 @@ public final class TransactionProblems {
                         + "): send it again under the same request_id"));
     }
 
+    /// Adds the outcome of a write that has no other attempts. Only [#commitUnknown] and [#attemptAborted] can follow a
+    /// commit.
+    public static Problem ofOnlyAttempt(Problem problem) {
+        boolean mayBeWritten = problem.getReason() == ErrorReason.ERROR_REASON_TIMED_OUT || endsAttempt(problem);
+        return problem.toBuilder()
+                .putMetadata(Problems.OUTCOME_KEY, mayBeWritten ? "UNKNOWN" : "NOT_APPENDED")
+                .build();
+    }
+
     public static Problem clientGone() {
         return Problems.problem(
                 Status.Code.CANCELLED,

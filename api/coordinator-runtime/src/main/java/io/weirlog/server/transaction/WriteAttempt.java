@@ -1,7 +1,6 @@
 package io.weirlog.server.transaction;
 
 import io.grpc.Context;
-import io.grpc.Status;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.transaction.TransactionReply;
 import io.weirlog.coordinator.transaction.TransactionRequest;
@@ -22,9 +21,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.CommitOffsetsRequest;
 import io.weirlog.v1.EndTransactionRequest;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.TransactionOutcome;
 import io.weirlog.v1.TransactionRef;
 import io.weirlog.v1.WriteResponse;
@@ -36,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// One attempt at a request of [AtomicWrites], from the begin of its transaction to the commit or abort.
@@ -44,7 +41,6 @@ final class WriteAttempt {
     /// How long the answer waits until readers see the records.
     private static final long VISIBLE_MILLIS_MAX = 1_000;
     private static final long ABORT_MILLIS_MAX = 5_000;
-    private static final long RETRY_MILLIS = 50;
 
     private final TopicLookup topics;
     private final Dependencies shared;
@@ -157,8 +153,13 @@ final class WriteAttempt {
     }
 
     private CompletableFuture<WriteResponse> write(WriteBegun transaction) {
-        List<CompletableFuture<WrittenRecords>> appends = new ArrayList<>();
-        plan.parts().forEach(part -> appends.add(shared.admission().counted(part.id(), append(part, transaction))));
+        // Movers have no key. They choose their batches themselves, and treat a refused one in their own way.
+        var cuts = new AtomicInteger(plan.key().isPresent() ? WriteAppends.CUTS_MAX : 0);
+        var appender = new WriteAppends(
+                shared, logs, executor, transaction, () -> failed || call.isCancelled() ? 0 : millisLeft(), cuts);
+        var appends = plan.parts().stream()
+                .map(part -> shared.admission().counted(part.id(), appender.append(part, 0)))
+                .toList();
         List<CompletableFuture<?>> all = new ArrayList<>(appends);
         if (plan.offsets().isPresent()) {
             all.add(counted(group, commitOffsets(transaction)));
@@ -177,7 +178,9 @@ final class WriteAttempt {
                 .thenComposeAsync(
                         _ -> commit(
                                 transaction,
-                                appends.stream().map(CompletableFuture::join).toList()),
+                                appends.stream()
+                                        .flatMap(part -> part.join().stream())
+                                        .toList()),
                         executor);
     }
 
@@ -204,39 +207,6 @@ final class WriteAttempt {
             });
         }
         return result;
-    }
-
-    private CompletableFuture<WrittenRecords> append(WritePlan.Part part, WriteBegun transaction) {
-        var request = part.append(millisLeft())
-                .setProducer(ProducerSequence.newBuilder()
-                        .setProducerId(transaction.getProducer().getProducerId())
-                        .setProducerEpoch(transaction.getProducer().getProducerEpoch()))
-                .setTransactionalId(transaction.getTransactionalId())
-                .build();
-        return logs.append(request)
-                .thenApply(response -> {
-                    var appended = response.getResults(0).getAppended();
-                    return new WrittenRecords(
-                            part.id(), appended.getBaseOffset(), appended.getRecordCount(), appended.getLeaderEpoch());
-                })
-                .exceptionallyCompose(failure -> again(failure, () -> append(part, transaction)));
-    }
-
-    /// Retries a transient failure with the same sequence numbers, while time remains and the client still waits.
-    /// A broker that has given up on the leader leaves the retry to the client, which can use another broker.
-    private CompletableFuture<WrittenRecords> again(
-            Throwable failure, Supplier<CompletableFuture<WrittenRecords>> attempt) {
-        var problem = Relay.problem(topics.self(), failure);
-        if (problem.getCode() != Status.Code.UNAVAILABLE.value()
-                || problem.getReason() == ErrorReason.ERROR_REASON_METADATA_UNAVAILABLE
-                || millisLeft() <= RETRY_MILLIS
-                || failed
-                || call.isCancelled()) {
-            return ProblemException.failed(problem);
-        }
-        var later = new CompletableFuture<Void>();
-        var _ = shared.timers().schedule(() -> later.complete(null), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        return later.thenComposeAsync(_ -> attempt.get(), executor);
     }
 
     private CompletableFuture<Void> commitOffsets(WriteBegun transaction) {

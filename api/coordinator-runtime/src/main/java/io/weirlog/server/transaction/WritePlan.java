@@ -35,6 +35,12 @@ public record WritePlan(
                     .setCompression(compression)
                     .setRecords(records);
         }
+
+        Part slice(int from, int to) {
+            var some = RecordList.newBuilder()
+                    .addAllRecords(records.getRecordsList().subList(from, to));
+            return new Part(id, topic, compression, some.build());
+        }
     }
 
     /// Returns a copy whose timeout is at most `millis`.

@@ -23,6 +23,7 @@ import io.weirlog.server.network.ClientThreads;
 import io.weirlog.server.network.InboundRequestLimiter;
 import io.weirlog.server.network.OutboundMessage;
 import io.weirlog.server.network.ReceiveWindows;
+import io.weirlog.server.network.RepeatRule;
 import io.weirlog.server.network.RequestDecoder;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.v1.Problem;
@@ -84,6 +85,7 @@ public final class GrpcListener implements ClientListener {
                 // gRPC finds the method and cancels the context on this executor, so context listeners must not block.
                 .directExecutor()
                 .callExecutor(new ByMethod(executor))
+                .intercept(new RepeatRule())
                 .intercept(OutboundMessage.interceptor())
                 .addStreamTracerFactory(limiter)
                 .maxConcurrentCallsPerConnection(limits.clients().callsPerAddressMax() + REFUSED_CALLS_MAX)

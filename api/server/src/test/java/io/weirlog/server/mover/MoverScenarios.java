@@ -19,6 +19,7 @@ import io.weirlog.v1.Header;
 import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.PutRecords;
 import io.weirlog.v1.PutResponse;
+import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteRequest;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -28,6 +29,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +56,68 @@ public abstract class MoverScenarios {
                         .build(),
                 past);
         queue.awaitValues(queue.name(), "a", "b", "c");
+    }
+
+    /// Returns numbered values that need several batches of 2,000 bytes.
+    private static String[] many(String prefix) {
+        return IntStream.range(0, 50)
+                .mapToObj(number -> prefix + number + "-".repeat(100))
+                .toArray(String[]::new);
+    }
+
+    /// Checks that the answer's entries name the offsets of exactly these values, in their order.
+    private static void assertStoredAt(SomeQueue queue, List<PutRecords> batches, String... values) {
+        var offsets = batches.stream()
+                .flatMap(batch -> LongStream.range(0, batch.getRecordCount()).mapToObj(i -> batch.getBaseOffset() + i))
+                .toList();
+        assertTrue(batches.size() > 1, batches::toString);
+        var records = queue.awaitValues(queue.name(), values);
+        assertEquals(offsets, records.stream().map(ConsumedRecord::getOffset).toList());
+        assertEquals(
+                List.of(values),
+                records.stream().map(record -> record.getValue().toStringUtf8()).toList());
+    }
+
+    @Test
+    void aLargePutIsSplitWithOrWithoutAnId() {
+        var plain = queue("split");
+        plain.alterTopic(plain.name(), "max.message.bytes", "2000");
+        assertStoredAt(
+                plain, plain.put(plain.request(0, many("a")).setPartition(1)).getRecordsList(), many("a"));
+
+        var queue = queue("split-once");
+        queue.alterTopic(queue.name(), "max.message.bytes", "2000");
+        var request = queue.request(0, many("b")).setRequestId(Uuids.bytes(UUID.randomUUID()));
+        var first = queue.put(request);
+        assertEquals(first.toBuilder().setRepeated(true).build(), queue.put(request));
+        assertStoredAt(queue, first.getRecordsList(), many("b"));
+    }
+
+    @Test
+    void aLargeWriteIsSplitAndStaysAtomic() {
+        var queue = queue("split-write");
+        queue.alterTopic(queue.name(), "max.message.bytes", "2000");
+        var records = TopicRecords.newBuilder().setTopic(queue.name()).setPartition(2);
+        Stream.of(many("a")).forEach(value -> records.addRecords(SomeQueue.record(value)));
+        // This record passes the check of its own size, so its batch is refused only after the others were appended.
+        var spoiled = WriteRequest.newBuilder()
+                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                .addRecords(records.clone().addRecords(SomeQueue.record("x".repeat(1_950))));
+        assertEquals(ErrorReason.ERROR_REASON_BATCH_TOO_LARGE, refusal(() -> queue.write(spoiled)));
+
+        var request = WriteRequest.newBuilder()
+                .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                .addRecords(records);
+        var first = queue.write(request).getRecordsList();
+        assertEquals(first, queue.write(request).getRecordsList());
+        assertTrue(first.getFirst().getBaseOffset() > 0, first::toString);
+        var batches = first.stream()
+                .map(batch -> PutRecords.newBuilder()
+                        .setBaseOffset(batch.getBaseOffset())
+                        .setRecordCount(batch.getRecordCount())
+                        .build())
+                .toList();
+        assertStoredAt(queue, batches, many("a"));
     }
 
     @Test

@@ -52,7 +52,10 @@ final class Contract {
         var command = new ArrayList<>(List.of(
                 protoc.toString(), "--include_source_info", "--descriptor_set_out=" + descriptors, "-I" + SOURCES));
         list(PROTO.resolve("target/protoc-dependencies")).forEach(imports -> command.add("-I" + imports));
-        list(SOURCES.resolve("weirlog/v1")).forEach(file -> command.add(file.toString()));
+        list(SOURCES.resolve("weirlog/v1")).stream()
+                .map(Path::toString)
+                .filter(file -> file.endsWith(".proto"))
+                .forEach(command::add);
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
