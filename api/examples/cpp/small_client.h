@@ -22,7 +22,6 @@
 #include <utility>
 #include <vector>
 
-#include "login.h"
 #include "status.pb.h"
 #include "weirlog/v1/admin.grpc.pb.h"
 #include "weirlog/v1/cluster.grpc.pb.h"
@@ -152,18 +151,12 @@ class Client {
         return channel;
     }
 
-    grpc::Status authorize(grpc::ClientContext& call) {
-        std::lock_guard lock(mutex_);
-        return logins_[addresses_.front()].authorize(channel(), call);
-    }
-
     // The leader that was named, or the next one that is known.
     void next_broker(const std::string& leader = "", const std::string& tried = "") {
         std::unique_lock lock(mutex_);
         if (!leader.empty()) {
             addresses_.push_front(leader);
         } else if (tried.empty() || tried == addresses_.front()) {  // Otherwise another call has moved on already.
-            logins_.erase(addresses_.front());                      // The broker may be restarting.
             addresses_.push_back(addresses_.front());
             addresses_.pop_front();
         }
@@ -175,7 +168,6 @@ class Client {
         v1::DescribeClusterResponse found;
         grpc::ClientContext context;
         context.set_deadline(std::chrono::system_clock::now() + Millis(ATTEMPT_MILLIS));
-        if (!authorize(context).ok()) return;  // The next call reports it.
         v1::ClusterService::NewStub(channel())->DescribeCluster(&context, {}, &found);
         std::lock_guard lock(mutex_);
         for (auto& broker : found.brokers()) {
@@ -323,7 +315,6 @@ class Client {
                 int own = std::max(10, std::min(left, most));
                 grpc::ClientContext context;
                 context.set_deadline(std::chrono::system_clock::now() + Millis(own));
-                check(authorize(context));
                 return attempt(context, own);
             } catch (Refused& refused) {
                 uncertain |= refused.outcome != "NOT_APPENDED";
@@ -340,7 +331,6 @@ class Client {
     std::recursive_mutex mutex_;  // Guards the four collections.
     std::deque<std::string> addresses_;
     std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
-    std::map<std::string, Login> logins_;
     v1::Routing routing_;
     std::map<std::pair<std::string, int>, Writer> writers_;
 };
@@ -402,7 +392,7 @@ class Consumer {
             position.set_assignment(assignment);
             position.set_next_offset(offset);
         }
-        if (reader_.joinable()) stream_->Write(request);  // Otherwise the login failed, and the inbox says so.
+        if (reader_.joinable()) stream_->Write(request);
         std::deque<Message> others;
         std::optional<Refused> failure;
         for (auto until = Clock::now() + Millis(10000);;) {
@@ -483,7 +473,6 @@ class Consumer {
         }
         stream_.reset();
         context_ = std::make_unique<grpc::ClientContext>();
-        if (auto status = client_.authorize(*context_); !status.ok()) return inbox_->put({{}, explain(status)});
         stub_ = v1::ConsumerService::NewStub(client_.channel());
         stream_ = stub_->Consume(context_.get());
         stream_->Write(request);

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """A member of a consumer group: prints the records of its share of a topic, and commits what it has printed.
 
     group_consumer.py [-v] ADDRESS[,ADDRESS...] GROUP TOPIC    one line for each record: partition, offset, value
@@ -12,8 +11,6 @@ import sys
 import time
 
 import grpc
-
-from weirlog_client import connect  # Makes the stubs, too.
 from weirlog.v1 import cluster_pb2, cluster_pb2_grpc, consumer_pb2, consumer_pb2_grpc
 
 VERBOSE = sys.argv[1:2] == ["-v"]
@@ -76,7 +73,7 @@ def main(addresses, group, topic):
                            ("grpc.keepalive_timeout_ms", 5_000)]
     while True:
         try:
-            with connect(addresses[0], options) as channel:
+            with grpc.insecure_channel(addresses[0], options) as channel:
                 learn(channel, addresses)
                 tell("connected", addresses[0])
                 for partition, record in consume(channel, group, topic, member):

@@ -1,9 +1,7 @@
 package io.weirlog.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,11 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Clients that were made from the contract alone, without a line of ours, do the main job.
+/// The Java library is installed as its guide says, and its example runs. `LanguagesTest` runs the other examples.
 @Tag("side-by-side")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
-    /// Reading gRPC's headers takes a compiler long on a busy machine.
     private static final long BUILD_SECONDS = 300;
 
     @TempDir
@@ -45,33 +42,6 @@ class ExamplesTest {
     @AfterAll
     void stop() {
         node.ifPresent(DevNode::close);
-    }
-
-    @Test
-    @Needs({Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC})
-    @Tag("long")
-    void python() throws Exception {
-        roundTrip("python-lines", "/usr/bin/python3 weirlog_client.py", "python", "append", "fetch");
-        documentedCommandsWork("python");
-    }
-
-    @Test
-    @Needs(Tool.NODE_GRPC)
-    @Tag("slow")
-    void node() throws Exception {
-        roundTrip("node-lines", "node weirlog-client.js", "node", "produce", "consume");
-        documentedCommandsWork("node");
-    }
-
-    @Test
-    @Needs(Tool.CPP_GRPC)
-    @Tag("long")
-    void cpp() throws Exception {
-        try (var build = Run.shell("./build tour.cc", Repository.EXAMPLES.resolve("cpp"))) {
-            assertEquals(0, build.exitCode(BUILD_SECONDS), build.output());
-        }
-        documentedCommandsWork("cpp");
-        survives("cpp", "./build tour.cc && target/tour");
     }
 
     @Test
@@ -133,67 +103,5 @@ class ExamplesTest {
         return "for jdk in /usr/lib/jvm/*17*; do [ ! -x $jdk/bin/javac ] || export JAVA_HOME=$jdk; done; "
                 + "export MAVEN_OPTS=\"-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}\"; "
                 + maven.replace("mvn ", "mvn -Dmaven.repo.local=" + repository + " ");
-    }
-
-    /// What it writes is read back; that it is when brokers go, the conformance kit shows. The folder is copied out
-    /// of the checkout before, as for somebody's own program.
-    private void survives(String folder, String tour) throws InterruptedException {
-        createTopic("survive-" + folder);
-        var home = copies.resolve(folder);
-        try (var copy =
-                Run.shell("tar -c --exclude=__pycache__ " + folder + " | tar -x -C " + copies, Repository.EXAMPLES)) {
-            copy.success();
-        }
-        var command = tour + " survive " + address() + " survive-" + folder + " 100";
-        try (var run = Run.shell(command, home)) {
-            assertEquals(1, run.exitCode(), run.output());
-            assertTrue(run.output().contains("WEIRLOG_PROTO"), run.output());
-        }
-        // The contract is a copy too, like the one in the archive.
-        var contract = copies.resolve("proto-" + folder);
-        try (var copy = Run.shell("cp -a proto/src/main/proto " + contract, Repository.ROOT)) {
-            copy.success();
-        }
-        try (var run = Run.shell("export WEIRLOG_PROTO=" + contract + "; " + command, home)) {
-            assertEquals(List.of("100 records written and read back once and in order"), run.success());
-        }
-    }
-
-    private void roundTrip(String topic, String client, String folder, String write, String read)
-            throws InterruptedException {
-        createTopic(topic);
-        var home = Repository.EXAMPLES.resolve(folder);
-        var place = " " + address() + " " + topic;
-        try (var writing = Run.shell("printf 'first\nsecond ü\nthird\n' | " + client + " " + write + place, home)) {
-            assertEquals(List.of("3 records appended"), writing.success());
-        }
-        try (var reading = Run.shell(client + " " + read + place, home)) {
-            assertEquals(List.of("first", "second ü", "third"), reading.success());
-        }
-        try (var refused = Run.shell(client + " " + read + " " + address() + " nowhere", home)) {
-            assertEquals(1, refused.exitCode(), refused.output());
-            assertTrue(refused.output().contains("nowhere"), refused.output());
-        }
-    }
-
-    /// The README's commands, but for those that install something.
-    private void documentedCommandsWork(String folder) throws IOException, InterruptedException {
-        var _ = Command.run("topic", "delete", "lines", "-b", address());
-        createTopic("lines");
-        var home = Repository.EXAMPLES.resolve(folder);
-        var commands = Repository.shellCommands(home.resolve("README.md")).stream()
-                .filter(command -> !command.startsWith("apt-get") && !command.startsWith("npm"))
-                .filter(command -> !command.startsWith("./build"))
-                .toList();
-        assertEquals(2, commands.size(), commands.toString());
-        for (var command : commands) {
-            try (var run = Run.shell(command.replace("127.0.0.1:7171", address()), home)) {
-                assertTrue(run.success().getLast().startsWith("1000"), run.output());
-            }
-        }
-    }
-
-    private void createTopic(String name) {
-        Command.run("topic", "create", name, "-p", "1", "-b", address()).success();
     }
 }

@@ -59,7 +59,10 @@ class GroupConsumerTest {
 
     @Test
     void survivesTheDeathOfEachBrokerThatItNeeds() throws Exception {
-        var consumerFile = Repository.ROOT.resolve("api/examples/python/group_consumer.py");
+        var consumerFile = folder.resolve("python/group_consumer.py");
+        try (var build = Run.shell("api/examples/python/build " + consumerFile.getParent(), Repository.ROOT)) {
+            build.success();
+        }
         try (var lines = Files.lines(consumerFile)) {
             assertTrue(lines.count() < 100, "the consumer has grown");
         }

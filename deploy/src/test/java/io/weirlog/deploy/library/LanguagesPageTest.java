@@ -29,24 +29,25 @@ class LanguagesPageTest {
         assertEquals(
                 Files.readString(EXAMPLES.resolve("go/shop.go")),
                 String.join("\n", matches("^```go\n(.*?)^```", PAGE)));
+        assertEquals(
+                Files.readString(EXAMPLES.resolve("go/consume.go")),
+                String.join("\n", matches("^```go\n(.*?)^```", PAGE.resolveSibling("streams.md"))));
     }
 
     @Test
     void itsCommandsGenerateTheStubs() throws IOException {
         var command = "^((?:MAP=[^\n]+\n)?protoc [^\n]+)";
-        assertEquals(
-                List.of(
-                        matches(command, EXAMPLES.resolve("go/build")).getFirst(),
-                        matches(command, EXAMPLES.resolve("ruby/build")).getFirst()),
-                matches(command, PAGE));
+        assertEquals(matches(command, EXAMPLES.resolve("go/build")), matches(command, PAGE));
     }
 
     @Test
-    void eachProgramHasFewerThanFortyLines() throws IOException {
-        for (var file : List.of("go/shop.go", "ruby/shop.rb")) {
-            var programs = matches("^((?:func|def) (?:produce|consume|work)\\(.*?^(?:}|end)$)", EXAMPLES.resolve(file));
-            assertEquals(3, programs.size(), file);
-            programs.forEach(program -> assertTrue(program.lines().count() < 40, program));
+    void theProducerAndTheWorkerFitOnAPage() throws IOException {
+        for (var file : List.of("go/shop.go", "ruby/shop.rb", "python/shop.py", "node/shop.mjs")) {
+            var code = Files.readAllLines(EXAMPLES.resolve(file)).stream()
+                    .filter(line -> !line.matches("\\s*((//|#).*)?"))
+                    .toList();
+            assertTrue(code.size() <= 60, file + " has " + code.size() + " lines of code");
+            code.forEach(line -> assertTrue(line.length() <= 120, line));
         }
     }
 }

@@ -15,12 +15,12 @@ import io.weirlog.deploy.Repository;
 import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The programs of `docs/guides/languages.md` run side by side in Go and Ruby, at three nodes with TLS and logins.
-@Needs({Tool.GO_GRPC, Tool.RUBY_GRPC})
+/// The programs of `docs/guides/languages.md` run at three nodes with TLS and logins, through a restart and two kills.
 @Tag("long")
 @Timeout(600)
 class LanguagesTest {
     private static final String ADMIN_TOKEN = "a-token-that-nobody-can-guess-".repeat(2);
-    /// Without a cache, Go compiles gRPC and its own library.
+    private static final String NAME = "brokers.test";
+    /// Without a cache, Go compiles gRPC and its own library, and C++ its stubs.
     private static final long BUILD_SECONDS = 300;
 
     private final String network = "127.71." + Networks.claim() + ".";
@@ -48,14 +48,12 @@ class LanguagesTest {
     @AutoClose
     private WeirlogClient client;
 
+    @AutoClose
+    private NameServer dns;
+
     @BeforeEach
     void start() throws Exception {
-        for (var language : List.of("go", "ruby")) {
-            try (var build = Run.shell("./build", EXAMPLES.resolve(language))) {
-                build.success(BUILD_SECONDS);
-            }
-        }
-        var names = "nodes," + network + "1," + network + "2," + network + "3";
+        var names = "nodes," + NAME + "," + network + "1," + network + "2," + network + "3";
         Command.run("tls", "init", folder.resolve("tls").toString(), "--node", names)
                 .success();
         var settings = List.of(
@@ -69,6 +67,7 @@ class LanguagesTest {
                 "topic.defaults.min.insync.replicas=2");
         nodes = new ServerProcesses(folder, 3, id -> network + id, _ -> List.of(), settings);
         nodes.startAll();
+        dns = new NameServer(List.of(network + 1, network + 2, network + 3));
         client = WeirlogClient.builder()
                 .bootstrap(nodes.addresses())
                 .tls(TlsOptions.trusting(authority()))
@@ -80,8 +79,16 @@ class LanguagesTest {
         return folder.resolve("tls/ca.crt");
     }
 
-    /// Runs the page's commands for a topic, and starts the programs with the token that the last one prints.
-    private Shop open(String topic, String... command) throws IOException {
+    /// Builds the programs, runs the page's commands for a topic of the language's name, and starts the programs with
+    /// the token that the last command prints.
+    private Shop open(String topic, String... command) throws Exception {
+        var home = EXAMPLES.resolve(topic);
+        if (Files.exists(home.resolve("build"))) {
+            try (var build = Run.shell("./build", home)) {
+                build.success(BUILD_SECONDS);
+            }
+            home = home.resolve("target");
+        }
         var addresses = String.join(",", nodes.addresses());
         var output = new ArrayList<String>();
         for (var line : Repository.shellCommands(PAGE)) {
@@ -91,54 +98,75 @@ class LanguagesTest {
             output.addAll(Command.run(words.toArray(String[]::new)).success());
         }
         var environment = Map.of(
-                "WEIRLOG_BOOTSTRAP_SERVER", addresses,
-                "WEIRLOG_TLS_CA", authority().toString(),
-                "WEIRLOG_TOKEN", output.getLast(),
-                "RUBYLIB", EXAMPLES.resolve("ruby/target").toString());
-        return new Shop(topic, List.of(command), environment);
+                "WEIRLOG_TARGET",
+                "dns://" + dns.address() + "/" + NAME + ":7171",
+                "WEIRLOG_TLS_CA",
+                authority().toString(),
+                "WEIRLOG_TOKEN",
+                output.getLast(),
+                "GRPC_GO_RETRY",
+                "on",
+                // Otherwise Node's gRPC ignores the name server in the target.
+                "GRPC_NODE_USE_ALTERNATIVE_RESOLVER",
+                "true");
+        return new Shop(topic, home, List.of(command), environment);
     }
 
     @Test
-    void theyLoseNothingAndStoreNothingTwiceThroughAStopAndTwoKills() throws Exception {
-        try (var go = open("go", EXAMPLES.resolve("go/target/shop").toString());
-                var ruby = open("ruby", "ruby", EXAMPLES.resolve("ruby/shop.rb").toString());
-                var load = new LoadThreads()) {
-            var shops = List.of(go, ruby);
-            try {
-                shops.forEach(shop -> shop.feed(load));
-                awaitProgress(shops);
-                // A second member gets records only after the first has given up a partition.
-                shops.forEach(Shop::addConsumer);
-                awaitProgress(shops);
-                stopOneNodeAndKillTwo(shops);
-                load.finish();
-                for (var shop : shops) {
-                    shop.verify(client);
-                    shop.verifyThatAWrongTokenEndsThem();
+    @Needs(Tool.GO_GRPC)
+    void goLosesDoublesAndReordersNoneOf5000Records() throws Exception {
+        try (var go = open("go", EXAMPLES.resolve("go/target/shop").toString())) {
+            // Each call waits for its commit, so a single producer would take minutes on a busy machine.
+            IntStream.range(1, 30).forEach(_ -> go.addProducer());
+            // A second member gets records only after the first has given up a partition.
+            go.addConsumer();
+            go.addConsumer();
+            survive(List.of(go), 5_000);
+        }
+    }
+
+    @Test
+    @Needs({Tool.RUBY_GRPC, Tool.PYTHON_GRPC, Tool.PYTHON_PROTOC, Tool.NODE_GRPC, Tool.CPP_GRPC})
+    void theOtherLanguagesDoAlike() throws Exception {
+        try (var cpp = open("cpp", EXAMPLES.resolve("cpp/target/shop").toString());
+                var ruby = open("ruby", "ruby", "-I", ".", "../shop.rb");
+                var python = open("python", "/usr/bin/python3", "shop.py");
+                var node = open("node", "node", "shop.mjs")) {
+            survive(List.of(cpp, ruby, python, node), 40);
+        }
+    }
+
+    private void survive(List<Shop> shops, int recordsMin) throws InterruptedException {
+        try (var load = new LoadThreads()) {
+            shops.forEach(shop -> shop.feed(load));
+            // Each node fails once, so each leader and each coordinator moves. The records are spread over the faults.
+            for (int id = 1; id <= 3; id++) {
+                awaitProgress(shops, recordsMin * id / 4);
+                if (id == 1) {
+                    nodes.run(id).stop();
+                } else {
+                    nodes.kill(id);
                 }
-            } finally {
-                shops.forEach(System.out::println);
+                awaitProgress(shops, 0);
+                nodes.start(id);
+                eventually(
+                        "the cluster is healthy",
+                        () -> client.admin().checkHealth().isEmpty());
             }
+            awaitProgress(shops, recordsMin);
+            load.finish();
+            for (var shop : shops) {
+                shop.verify(client);
+                shop.verifyThatAWrongTokenEndsThem();
+            }
+        } finally {
+            shops.forEach(System.out::println);
         }
     }
 
-    /// The programs begin at the first node and move to the next, so each fault usually hits the broker that they use.
-    private void stopOneNodeAndKillTwo(List<Shop> shops) throws InterruptedException {
-        nodes.run(1).stop();
-        awaitProgress(shops);
-        for (int id = 2; id <= 3; id++) {
-            nodes.start(id - 1);
-            eventually(
-                    "the cluster is healthy", () -> client.admin().checkHealth().isEmpty());
-            awaitProgress(shops);
-            nodes.kill(id);
-            awaitProgress(shops);
-        }
-    }
-
-    private static void awaitProgress(List<Shop> shops) throws InterruptedException {
+    private static void awaitProgress(List<Shop> shops, int recordsMin) throws InterruptedException {
         for (var shop : shops) {
-            shop.awaitProgress();
+            shop.awaitProgress(recordsMin);
         }
     }
 }

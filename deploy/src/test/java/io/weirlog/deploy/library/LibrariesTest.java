@@ -54,9 +54,9 @@ class LibrariesTest {
         assertTrue(tests.contains("OK"), () -> String.join("\n", tests));
 
         // The example's own stubs are in a package named weirlog too.
-        var read = installation.run(
-                PYTHON + "\"$ROOT/api/examples/python/weirlog_client.py\" fetch $WEIRLOG_TEST_ADDRESS orders");
-        assertTrue(read.contains("two books"), read::toString);
+        var stored = installation.run("\"$ROOT/api/examples/python/build\" shop && cd shop && echo ann a pen"
+                + " | WEIRLOG_TARGET=$WEIRLOG_TEST_ADDRESS PYTHONPATH=../site /usr/bin/python3 shop.py produce orders");
+        assertTrue(stored.contains("stored ann a pen"), stored::toString);
     }
 
     @Test
