@@ -107,23 +107,17 @@ class GroupCommandsTest extends CommandsBase {
         assertEquals(1, run("group describe asked").code());
     }
 
-    /// One partition of two cannot be set: it is told, and counts.
     @Test
-    void whatIsRefusedIsToldAlsoAfterAYes() {
+    void aPartitionThatCannotBeMovedStopsTheWholeSeek() {
         done("topic create uneven --partitions 2");
         withInput("one\ntwo\n", "produce uneven --partition 0").succeeded();
-        for (var answer : List.of("--yes", "--dry-run")) {
-            var direct = run("group seek partly --topic uneven --to 2 " + answer);
-            assertEquals(1, direct.code());
-            assertTrue(direct.err().contains("weirlog: uneven-1: "), direct.err());
+        done("group seek partly --topic uneven --to earliest -y");
+        for (var answer : List.of(" --yes", " --dry-run", "")) {
+            var refused = withInput("y\n", "group seek partly --topic uneven --to 2" + answer);
+            assertEquals(1, refused.code());
+            assertTrue(refused.err().contains("uneven-1: "), refused.err());
+            assertEquals(List.of(2L, 0L), lags("partly"));
         }
-        var asked = withInput("y\n", "group seek partly --topic uneven --to 1");
-        assertEquals(1, asked.code());
-        assertTrue(asked.err().contains("weirlog: uneven-1: "), asked.err());
-        assertTrue(asked.out().lines().anyMatch(line -> line.matches("uneven-0 +2 +1")), asked.out());
-        var none = withInput("y\n", "group seek partly --topic uneven --to 7");
-        assertEquals(1, none.code());
-        assertTrue(none.err().endsWith("weirlog: nothing was set: no partition's offset can be changed\n"), none.err());
         var json = withInput("y\n", "group seek partly --topic uneven --partition 0 --to latest -o json")
                 .succeeded();
         assertEquals(1, JsonParser.parseString(json.out()).getAsJsonArray().size(), "nothing but JSON is printed");

@@ -105,6 +105,7 @@ final class Descriptions {
         var ahead = source.lookahead();
         var from = source.cursor().unresolved().orElse(new Start.At(new Offset(source.offset())));
         var cursor = from instanceof Start.At(var offset) ? Optional.of(offset) : Optional.<Offset>empty();
+        var figures = source.jobCounts().figures();
         var firstOpen = source.firstOpen();
         var oldest = firstOpen.or(
                 () -> ahead.isEmpty() || source.ofDeadTopic() ? Optional.empty() : Optional.of(ahead.first(source)));
@@ -117,9 +118,9 @@ final class Descriptions {
                 // `retention.queue` deletes nothing without the epoch. The recovery may already have ended elsewhere,
                 // with a fork that this coordinator has not followed yet (M7).
                 source.cursor().position().lastEpoch().filter(_ -> !topics.isRecovering()),
-                ahead.end(),
-                source.backlog(),
-                source.jobCounts().withUnread(),
+                figures.end(),
+                figures.backlog(),
+                figures.totals(),
                 oldest.stream().mapToLong(Slot.Span::timestampMillis).findFirst(),
                 source.trouble(),
                 source.cursor().marks().began().orElse(0),

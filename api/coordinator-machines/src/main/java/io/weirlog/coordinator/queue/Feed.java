@@ -59,13 +59,6 @@ final class Feed {
         due.set(source.partition(), changes.nowMillis());
     }
 
-    /// Resumes polling the start and end offsets of an idle source's log.
-    void watch(Source source, Changes changes) {
-        if (due.atMillis(source.partition()).isEmpty()) {
-            due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
-        }
-    }
-
     void stop(Source source) {
         expected.remove(source.partition());
         source.lookahead().reset();
@@ -237,14 +230,7 @@ final class Feed {
         StartOffsets.follow(source, offer.logStart().value(), changes);
         source.lookahead().accept(demand, offer, recordsTarget());
         queue.candidates().add(source);
-        boolean isIdle = source.ofDeadTopic()
-                && !queue.letters().watches(source)
-                && source.firstOpen().isEmpty();
-        if (isIdle) {
-            due.remove(source.partition());
-        } else {
-            due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
-        }
+        due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
         consumed(source, changes);
     }
 
@@ -252,11 +238,13 @@ final class Feed {
     private void dropBefore(Source source, long logStart, Changes changes) {
         queue.losses().deleted(queue, source, firstUnheld(source, logStart), logStart, changes);
         if (logStart > source.offset()) {
+            long dropped = source.ofDeadTopic() ? 0 : source.jobCounts().droppedBefore(logStart);
             long gaps = source.lookahead().dropDeleted(source.offset(), logStart);
+            source.count(Totals.Kind.GONE_BY_OPERATOR, dropped, changes);
             source.count(Totals.Kind.SKIPPED, gaps, changes);
             source.count(
                     source.ofDeadTopic() ? Totals.Kind.SKIPPED : Totals.Kind.GONE_BY_RETENTION,
-                    logStart - source.offset() - gaps,
+                    logStart - source.offset() - gaps - dropped,
                     changes);
             source.store(source.cursor().at(Position.at(logStart)), changes);
         }

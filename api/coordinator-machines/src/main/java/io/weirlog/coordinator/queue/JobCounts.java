@@ -1,8 +1,10 @@
 package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
+import io.weirlog.common.OffsetGaps;
 import io.weirlog.coordinator.queue.message.Demand;
 import io.weirlog.coordinator.queue.message.Offer;
+import io.weirlog.coordinator.queue.message.QueueDescription.Backlog;
 import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Totals.Intake;
@@ -77,9 +79,9 @@ final class JobCounts {
     }
 
     /// Returns the totals, with the unread jobs counted as having entered the queue.
-    Totals withUnread() {
+    private Totals withUnread(long unoffered) {
         var totals = source.cursor().totals();
-        long unread = source.backlog().unread();
+        long unread = source.backlog().unread() + unoffered;
         // Before the first offer the unread jobs are unknown here. A broker that adds them counts them all as `put`.
         long repeatedMax =
                 source.lookahead().end().isPresent() ? unread : totals.intake().put();
@@ -87,6 +89,48 @@ final class JobCounts {
                 Math.min(repeatedMax, unreadBefore(source.cursor().marks().repeatsBefore()));
         // A backward seek subtracts its open jobs from `repeated`, which must not be negative before the first offer.
         return totals.plus(intake(unread, Math.max(repeated, -totals.intake().repeated())));
+    }
+
+    /// Counts the dropped jobs before `end` that still count as unread, because the cursor has not come to them.
+    long droppedBefore(long end) {
+        long limit = source.ofDeadTopic() ? Math.min(end, source.cursor().kick().end()) : end;
+        return source.cursor().marks().dropped().stream()
+                .filter(offset -> offset < limit && unreadBefore(offset + 1) > unreadBefore(offset))
+                .count();
+    }
+
+    /// Counts the dropped jobs among [Source#backlog].
+    private long dropped() {
+        long end = source.lookahead().end().map(Offset::value).orElse(0L);
+        return Math.min(source.backlog().unread(), droppedBefore(source.ofDeadTopic() ? Long.MAX_VALUE : end));
+    }
+
+    record Figures(Backlog backlog, Totals totals, Optional<Offset> end) {}
+
+    /// Returns the figures for users. They agree with the list of jobs, which lacks a job as soon as it is dropped.
+    Figures figures() {
+        var end = end();
+        long last = end.map(Offset::value).orElse(0L);
+        long unoffered = end.equals(source.lookahead().end())
+                ? 0
+                : unreadBefore(last) - source.backlog().unread();
+        long dropped = source.ofDeadTopic() ? dropped() : droppedBefore(last);
+        return new Figures(
+                source.backlog().plus(new Backlog(unoffered - dropped, 0, 0, 0, 0, 0, 0)),
+                withUnread(unoffered).plus(Kind.GONE_BY_OPERATOR, dropped),
+                end);
+    }
+
+    /// Returns the end of the log. A drop is accepted only for an offset that exists, so it may tell more than the
+    /// latest offer. A distant one tells nothing, because a failover's gap may lie between.
+    private Optional<Offset> end() {
+        var offered = source.lookahead().end();
+        long known = offered.map(Offset::value).orElse(position());
+        return source.cursor().marks().dropped().reversed().stream()
+                .filter(offset -> !source.ofDeadTopic() && offset >= known && !OffsetGaps.mayInclude(offset - known))
+                .findFirst()
+                .map(offset -> new Offset(offset + 1))
+                .or(() -> offered);
     }
 
     private long unreadBefore(long end) {
@@ -133,16 +177,21 @@ final class JobCounts {
                 .toList();
         if (source.ofDeadTopic()) {
             return moved.with(
-                    withUnread().plus(Kind.GONE_BY_SEEK, source.backlog().lag()),
+                    gone(withUnread(0), Kind.GONE_BY_SEEK, source.backlog().lag(), dropped()),
                     new Cursor.Marks(0, dropped, moved.marks().began()));
         }
         long reopened = openFrom(target);
         long reached = Math.max(position(), source.cursor().marks().repeatsBefore());
         long unread = skippedUnread(target, logStart);
-        var totals = moved.totals()
-                .plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened))
-                .plus(Kind.GONE_BY_SEEK, unread + open - reopened);
-        return moved.with(totals, new Cursor.Marks(reached > target ? reached : 0, dropped));
+        var totals = moved.totals().plus(intake(unread - reopened, Math.min(unread, unreadBefore(reached)) - reopened));
+        return moved.with(
+                gone(totals, Kind.GONE_BY_SEEK, unread + open - reopened, Math.min(unread, droppedBefore(target))),
+                new Cursor.Marks(reached > target ? reached : 0, dropped));
+    }
+
+    /// @param dropped the part of `jobs` that is already reported as dropped by an operator, and keeps that cause
+    private static Totals gone(Totals totals, Kind cause, long jobs, long dropped) {
+        return totals.plus(cause, jobs - dropped).plus(Kind.GONE_BY_OPERATOR, dropped);
     }
 
     /// A cursor that never had a position skips jobs only if it was to begin at the log's start.
@@ -165,10 +214,8 @@ final class JobCounts {
 
     /// Returns the final totals of a partition that leaves the queue.
     Totals closed(boolean topicDeleted) {
-        return withUnread()
-                .plus(
-                        topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR,
-                        source.backlog().lag());
+        var cause = topicDeleted ? Kind.GONE_BY_DELETION : Kind.GONE_BY_OPERATOR;
+        return gone(withUnread(0), cause, source.backlog().lag(), dropped());
     }
 
     /// Counts the offsets from the cursor up to `end`, which hold no offered job. The lookahead must have passed them.

@@ -10,6 +10,7 @@ import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.RequestChecks;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 
 /// Answers the kicks of one queue, and corrects its count of dead letters. It runs one [LetterScan] at a time.
@@ -35,6 +36,10 @@ final class Kicks {
     private long beganMillis;
     private long lettersBefore;
     private boolean isDisturbed;
+    /// The latest complete count. The next one resumes it, so that a growing dead topic is read only once.
+    private Optional<LetterScan> lastCount = Optional.empty();
+    /// Whether the dead topic or the stored number differs from the latest count. Clients can write letters too.
+    private boolean isOutdated;
     private long recountMillis = Long.MIN_VALUE;
     private long tickets;
 
@@ -69,6 +74,9 @@ final class Kicks {
             return Optional.empty();
         }
         long left = kicked(true) + owed(true);
+        if (left == 0 && kick.through().isPresent() && owed(false) > 0) {
+            return Optional.of(busy("an earlier kick is still looking for its letters"));
+        }
         return left > 0 ? Optional.of(busy("a redrive has %d letters left".formatted(left))) : Optional.empty();
     }
 
@@ -95,9 +103,17 @@ final class Kicks {
     void recount(Changes changes) {
         var meta = queue.meta();
         isDisturbed = true;
+        lastCount = Optional.empty();
         if (meta.letterState().counted()) {
             queue.store(meta.with(meta.letterState().withCounted(false)), changes);
         }
+    }
+
+    /// Notes the end of a partition of the dead topic.
+    void follow(Source source, long end) {
+        long counted = lastCount.flatMap(count -> count.reached(source)).orElse(0L);
+        isOutdated |= end > Math.max(counted, LetterScan.firstUnkicked(source))
+                || lastCount.filter(count -> count.found() != queue.meta().letters()).isPresent();
     }
 
     /// Stores whether the letters that the next complete scan misses were deleted.
@@ -120,7 +136,7 @@ final class Kicks {
 
     private boolean wantsRecount() {
         return queue.settings().deadTopic().isPresent()
-                && !queue.meta().letterState().counted();
+                && (isOutdated || !queue.meta().letterState().counted());
     }
 
     long nextMillis(long nowMillis) {
@@ -170,12 +186,25 @@ final class Kicks {
         beganMillis = changes.nowMillis();
         lettersBefore = meta.letters();
         isDisturbed = false;
+        if (waiting.isEmpty() && meta.kicks() == 0) {
+            var resumed = lastCount.filter(count -> count.resume(beganMillis));
+            lastCount = Optional.empty();
+            if (resumed.isPresent()) {
+                return resumed;
+            }
+        }
         // The bitwise complement keeps these tickets apart from those of the feed.
         var begun = new LetterScan(queue, goal, () -> ~(meta.incarnation() + tickets++), beganMillis);
         if (waiting.isEmpty() && meta.kicks() > 0) {
             begun.restrictTo(meta.letterState().owed().ends());
         }
+        through().ifPresent(last -> begun.restrictTo(List.of(new LetterState.Place(last.partition(), last.end()))));
         return Optional.of(begun);
+    }
+
+    private Optional<QueueRequest.Through> through() {
+        return Optional.ofNullable(waiting.peekFirst())
+                .flatMap(first -> first.kick().through());
     }
 
     /// Returns how many already kicked letters a redrive takes over: those that have reached no worker.
@@ -184,6 +213,12 @@ final class Kicks {
     }
 
     private void finish(LetterScan over, Changes changes) {
+        var through = through();
+        if (through.isPresent()) {
+            var waiter = waiting.removeFirst();
+            changes.reply(waiter.number(), kickThrough(waiter.kick(), through.get(), over, changes));
+            return;
+        }
         if (!waiting.isEmpty() || queue.meta().kicks() == 0) {
             countDeleted(over, changes);
         }
@@ -198,9 +233,29 @@ final class Kicks {
             recountMillis = changes.nowMillis()
                     + Math.max(PAUSE_MILLIS_MIN, PAUSE_FACTOR * (changes.nowMillis() - beganMillis));
             if (over.isComplete()) {
-                storeCount(over.found(), changes);
+                lastCount = Optional.of(over).filter(_ -> !isDisturbed);
+                // Deaths keep a trusted number right, so only an exact count replaces it.
+                isOutdated = !isExact();
+                if (isExact() || !meta.letterState().counted()) {
+                    storeCount(over.found(), changes);
+                }
             }
         }
+    }
+
+    /// Kicks nothing unless the scan has ended at the named letter.
+    private QueueReply kickThrough(
+            QueueRequest.Kick kick, QueueRequest.Through last, LetterScan over, Changes changes) {
+        if (over.trouble().isPresent()) {
+            return busy(over.trouble().get());
+        }
+        long count = over.counted().stream().anyMatch(each -> each.end() == last.end()) ? over.found() : 0;
+        if (count > 0 && !last.onlyCounts()) {
+            queue.store(queue.meta().remembering(kick.request(), count), changes);
+            storeRanges(over, false, Optional.empty(), changes);
+            queue.letters().store(Math.max(0, queue.meta().letters() - count), 0, changes);
+        }
+        return new QueueReply.Kicked(count);
     }
 
     private static long unlocated(LetterScan over, long expected) {
@@ -245,9 +300,14 @@ final class Kicks {
     private void storeCount(long unkicked, Changes changes) {
         var meta = queue.meta();
         long deaths = Math.max(0, meta.letters() - lettersBefore);
-        boolean isExact = deaths == 0 && !isDisturbed && !isCopying();
-        queue.store(meta.with(meta.letterState().withCounted(isExact)), changes);
-        queue.letters().store(unkicked + deaths, 0, changes);
+        var counted = meta.with(meta.letterState().withCounted(isExact())).withLetters(unkicked + deaths, 0);
+        if (!counted.equals(meta)) {
+            queue.store(counted, changes);
+        }
+    }
+
+    private boolean isExact() {
+        return queue.meta().letters() <= lettersBefore && !isDisturbed && !isCopying();
     }
 
     private boolean isCopying() {

@@ -75,6 +75,22 @@ final class LetterScan {
         }
     }
 
+    /// Lets a complete count go on to the present ends, unless a kick or a seek has outdated it.
+    boolean resume(long nowMillis) {
+        if (!isCurrent()
+                || !parts.values().stream().allMatch(part -> part.from == firstUnkicked(part.counted.source()))) {
+            return false;
+        }
+        parts.values().forEach(part -> part.end = Long.MAX_VALUE);
+        progressMillis = nowMillis;
+        return true;
+    }
+
+    /// Returns the offset up to which the scan has counted a partition.
+    Optional<Long> reached(Source source) {
+        return Optional.ofNullable(parts.get(source.partition())).map(part -> part.next);
+    }
+
     /// Returns the ends of the partitions that the scan has not finished.
     List<LetterState.Place> unfinished() {
         return parts.values().stream()

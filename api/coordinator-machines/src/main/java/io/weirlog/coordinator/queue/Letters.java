@@ -42,11 +42,6 @@ final class Letters {
         return source.cursor().kick().letters() > 0;
     }
 
-    /// Whether the feed must follow the retention of a partition of the dead topic.
-    boolean watches(Source source) {
-        return wantsRecords(source) || queue.meta().letters() > 0;
-    }
-
     /// Notes that the cursor has passed kicked letters.
     void passed(Source source, long letters, Changes changes) {
         source.store(source.cursor().with(source.cursor().kick().minus(letters)), changes);
@@ -74,6 +69,8 @@ final class Letters {
         }
         if (trims || offer instanceof Offer.Truncated || cursor.unresolved().isPresent()) {
             queue.kicks().recount(changes);
+        } else if (offer instanceof Offer.Records records) {
+            queue.kicks().follow(source, records.end().value());
         }
     }
 
@@ -118,9 +115,6 @@ final class Letters {
     }
 
     void store(long letters, long kicks, Changes changes) {
-        if (letters > 0) {
-            queue.deadSources().forEach(source -> queue.feed().watch(source, changes));
-        }
         queue.store(queue.meta().withLetters(letters, kicks), changes);
     }
 

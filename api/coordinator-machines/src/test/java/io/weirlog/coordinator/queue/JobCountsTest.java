@@ -146,6 +146,24 @@ class JobCountsTest {
     }
 
     @Test
+    void aDroppedUnreadJobIsGoneAtOnceAndKeepsItsCause() {
+        List.of(13, 15, 18).forEach(offset -> bench.ask(dropping(offset)));
+        assertEquals(7, bench.describe().backlog().unread());
+        assertBooks(20, 0, new GoneBy(0, 0, 0, 3, 0, 0));
+        bench.silent.add(bench.mail);
+        assertBooks(19, 0, new GoneBy(0, 0, 0, 3, 0, 0));
+        bench.silent.clear();
+        bench.reload();
+        seek(14);
+        assertBooks(20, 0, new GoneBy(0, 0, 11, 3, 0, 0));
+        bench.mail.deleteBefore(16);
+        assertBooks(20, 0, new GoneBy(1, 0, 11, 3, 0, 0));
+        bench.topics.delete("mail");
+        bench.announceTopics();
+        assertBooks(20, 0, new GoneBy(1, 0, 11, 3, 0, 3));
+    }
+
+    @Test
     void aDroppedJobDoesNotWaitForItsKey() {
         seek(20);
         bench.ask(new QueueRequest.Alter(

@@ -75,6 +75,49 @@ class LettersTest {
     }
 
     @Test
+    void theCountFollowsLettersThatOthersWrite() {
+        for (long letters : List.of(11L, 12L)) {
+            put(bench.dead, 1);
+            bench.pass(5000);
+            assertFigures(letters, 0, 0);
+        }
+        assertEquals(12, kicked(kicking(99)));
+        bench.take(99).forEach(range -> bench.settle(range.settle(LeaseVerdict.DONE)));
+        bench.pass(5000);
+        put(bench.dead, 1);
+        bench.pass(5000);
+        assertFigures(1, 0, 0);
+    }
+
+    @Test
+    void aDroppedLetterOfAKickIsGoneAtOnce() {
+        assertEquals(5, kicked(kicking(5)));
+        bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.dead.id, new Offset(3))));
+        assertFigures(5, 4, 1);
+        assertEquals("dead 0-3, dead 4-5", bench.text(bench.take(99)));
+        assertFigures(5, 4, 1);
+    }
+
+    private long kickedThrough(long offset, boolean onlyCounts) {
+        var through = new QueueRequest.Through(bench.dead.id, offset + 1, onlyCounts);
+        return kicked(new QueueRequest.Kick(QUEUE, bench.id(), Long.MAX_VALUE, Optional.empty(), Optional.of(through)));
+    }
+
+    @Test
+    void aKickCanEndAtOneLetter() {
+        assertEquals(3, kickedThrough(2, true));
+        assertEquals(0, kickedThrough(10, false), "no letter");
+        assertFigures(10, 0, 0);
+        assertEquals(1, kickedThrough(0, false));
+        assertEquals(2, kickedThrough(2, false));
+        assertEquals(0, kickedThrough(1, false), "kicked already");
+        bench.reload();
+        bench.pass(5000);
+        assertFigures(7, 3, 0);
+        assertEquals("dead 0-3", bench.text(bench.take(99)));
+    }
+
+    @Test
     void kicksAddUpAndARepeatedOneCountsOnce() {
         var kick = kicking(3);
         assertEquals(3, kicked(kick));

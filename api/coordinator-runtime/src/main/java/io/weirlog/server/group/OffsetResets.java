@@ -24,6 +24,7 @@ import io.weirlog.v1.SetOffsetsResponse;
 import io.weirlog.v1.StartPosition;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import java.util.stream.IntStream;
 /// partition's leader, then has the coordinator store the offsets.
 public final class OffsetResets {
     private static final int OFFSETS_MAX = 10_000;
+    private static final String STOPPED = "no partition is moved, because of ";
 
     private final TopicLookup topics;
     private final CoordinatorCalls<GroupRequest, GroupReply> calls;
@@ -77,6 +79,11 @@ public final class OffsetResets {
         }
         return committed(request.getGroupId(), waitMillisMax)
                 .thenCompose(old -> {
+                    if (request.getOnlyNewGroup() && !old.isEmpty()) {
+                        throw ProblemException.invalid(
+                                "group '%s' already exists: choose another name, or seek that group"
+                                        .formatted(request.getGroupId()));
+                    }
                     wanted.forEach(one -> one.committed = Optional.ofNullable(old.get(one.key())));
                     return lookedUp(wanted);
                 })
@@ -214,7 +221,37 @@ public final class OffsetResets {
             looked.addOffsets(
                     one.reset.toBuilder().setPosition(StartPosition.newBuilder().setOffset(one.found.getAsLong())));
         }
-        return calls.call(GroupRpcs.SET_OFFSETS, looked.build(), waitMillisMax).thenApply(set -> response(wanted, set));
+        // The coordinator decides on each partition separately, so it checks them all first.
+        var check = looked.clone().setValidateOnly(true).build();
+        return calls.call(GroupRpcs.SET_OFFSETS, check, waitMillisMax)
+                .thenApply(set -> refusedAsWhole(response(wanted, set)))
+                .thenComposeAsync(
+                        checked -> request.getValidateOnly()
+                                        || checked.getResults(0).hasProblem()
+                                ? CompletableFuture.completedFuture(checked)
+                                : calls.call(GroupRpcs.SET_OFFSETS, looked.build(), waitMillisMax)
+                                        .thenApply(set -> response(wanted, set)),
+                        RequestOrigin.keptBy(Runnable::run));
+    }
+
+    /// Returns the first problem of the results, with the name of its partition.
+    public static Optional<Problem> refusal(SetOffsetsResponse response) {
+        return response.getResultsList().stream()
+                .filter(OffsetResetResult::hasProblem)
+                .min(Comparator.comparing(one -> one.getProblem().getMessage().startsWith(STOPPED)))
+                .map(one -> one.getProblem().toBuilder()
+                        .setMessage(STOPPED + one.getTopic() + "-" + one.getPartition() + ": "
+                                + one.getProblem().getMessage())
+                        .build());
+    }
+
+    private static SetOffsetsResponse refusedAsWhole(SetOffsetsResponse checked) {
+        var whole = checked.toBuilder();
+        refusal(checked)
+                .ifPresent(problem -> whole.getResultsBuilderList().stream()
+                        .filter(one -> !one.hasProblem())
+                        .forEach(one -> one.clearNewOffset().setProblem(problem)));
+        return whole.build();
     }
 
     private static SetOffsetsResponse response(List<Wanted> wanted, SetOffsetsResponse set) {

@@ -90,7 +90,7 @@ final class QueueRights {
                             queue(READ, request.getQueue()),
                             topics(
                                     READ,
-                                    Stream.of(request.getDropJob(), request.getRetryJob())
+                                    Stream.of(request.getDropJob(), request.getRetryJob(), request.getKickJob())
                                             .map(QueuePosition::getTopic)
                                             .filter(name -> !name.isEmpty())))),
             Rpc.changing(

@@ -134,7 +134,12 @@ public sealed interface QueueRequest {
     /// Lets the queue read up to `count` more of its dead letters, as new jobs. Replies [QueueReply.Kicked].
     ///
     /// @param redriver present if this client has the letters appended to their original topics instead
-    record Kick(String queue, UUID request, long count, Optional<Configurer> redriver) implements ToQueue {
+    record Kick(String queue, UUID request, long count, Optional<Configurer> redriver, Optional<Through> through)
+            implements ToQueue {
+        public Kick(String queue, UUID request, long count, Optional<Configurer> redriver) {
+            this(queue, request, count, redriver, Optional.empty());
+        }
+
         public Kick(String queue, UUID request, long count) {
             this(queue, request, count, Optional.empty());
         }
@@ -143,6 +148,12 @@ public sealed interface QueueRequest {
             return redriver.isPresent();
         }
     }
+
+    /// Limits a kick to one letter and the earlier ones of its partition, which a cursor cannot pass by.
+    ///
+    /// @param end one past the letter
+    /// @param onlyCounts whether the kick changes nothing
+    record Through(TopicPartition partition, long end, boolean onlyCounts) {}
 
     /// Replies [QueueReply.Accepted]. Waiting takes are refused.
     record Delete(String queue, UUID request) implements QueueRequest {}

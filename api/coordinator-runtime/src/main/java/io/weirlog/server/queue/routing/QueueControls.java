@@ -56,6 +56,7 @@ public final class QueueControls {
             case RETRY_ALL -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
+            case KICK_JOB -> find(request.getQueue(), request.getKickJob()).thenApply(change::setKickThrough);
             case REDRIVE ->
                 queues.describe(request.getQueue()).thenApply(queue -> {
                     var settings = SettingsMessages.decode(queue);
