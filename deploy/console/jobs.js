@@ -10,6 +10,7 @@ import {person} from './person.js';
 const [address, folder] = process.argv.slice(2);
 const call = callsTo(address);
 const MARKUP = '<img src=x onerror=alert(1)>';
+const REASON = `${MARKUP} the bank has refused the transfer, because the account of the customer was closed last week`;
 mkdirSync(folder, {recursive: true});
 
 /** @type {(queue: string, values: string[], outcomes: object[]) => Promise<void>} The job after the settled ones stays leased. */
@@ -28,12 +29,12 @@ async function work(queue, values, outcomes) {
 await call('AdminService/CreateTopic', {name: 'dead', partitions: 1});
 await work('pay-more', ['of another queue', 'held'], [{outcome: 'bury'}]);
 await work('pay', ['finished', 'hopeless', '{"iban":"AT61"}', MARKUP, ...Array.from({length: 20}, (_, i) => `bill ${i + 4}`)],
-  [{outcome: 'done'}, {outcome: 'bury', reason: MARKUP}, {outcome: 'retry', duration: '1h'}]);
+  [{outcome: 'done'}, {outcome: 'bury', reason: REASON}, {outcome: 'retry', duration: '1h'}]);
 await call('topics/pay/records', {partition: 1, records: [{value: 'the last bill'}]});
 await call('queues/pay/put', {records: [{value: 'reminder'}], delay: '1h'});
 
 await browse(address, async (page, complaints) => {
-  const {act, go, photo, press} = person(page, address, folder);
+  const {act, dialog, fill, go, photo, press} = person(page, address, folder);
   const rows = page.getByRole('table', {name: 'Jobs'}).locator('tbody tr');
   /** @param {string | RegExp} name */
   const row = name => page.getByRole('table', {name: 'Jobs'}).getByRole('row', {name});
@@ -66,6 +67,7 @@ await browse(address, async (page, complaints) => {
   await act({}, /pay-0@23 counts as gone/, 'Drop it', /pay-0@23 is dropped/, 'drop-a-job');
   await row('pay-0@23').waitFor({state: 'detached'});
   assert.deepEqual(await rows.getByRole('link').allTextContents(), ['pay-0@22', 'pay-1@0']);
+  await page.getByText('1 gone (operator 1)').waitFor();
   await press('Previous');
   await row('bill 21').waitFor();
 
@@ -76,17 +78,68 @@ await browse(address, async (page, complaints) => {
   await page.getByText('There are no waiting jobs.').waitFor();
 
   // The dead topic is shared. A kick turns a letter into a job again.
-  await only('dead', `dead buried: ${MARKUP} 1 ann hopeless`);
+  await only('dead', `dead buried: ${REASON} 1 ann hopeless`);
   assert.equal(await page.locator('main img').count(), 0);
   await rows.first().scrollIntoViewIfNeeded();
   await photo('dead-jobs');
-  await press('Kick dead jobs');
-  await act({}, /1 dead job again/, 'Kick them', /1 job kicked/, 'kick');
+  await page.setViewportSize(PHONE);
+  await row('dead buried').getByText(REASON).waitFor();
+  assert.ok(await page.locator('td.reason').evaluate(cell => cell.scrollWidth <= cell.clientWidth), 'the reason is whole');
+  await page.screenshot({path: `${folder}/phone-dead-jobs.png`, fullPage: true});
+  await page.setViewportSize(WIDE);
+  await rows.getByRole('link').click();
+  await press('Send again');
+  await act({}, /Workers get dead-0@\d+ again/, 'Kick it', /1 job kicked/, 'kick');
+  await go('queues/pay', 'pay');
+  await page.getByLabel('State of the jobs').selectOption('dead');
   await page.getByText('There are no dead jobs.').waitFor();
   await page.getByLabel('State of the jobs').selectOption('ready');
   await row(/^dead-0@\d+ ready 0 ann hopeless/).waitFor();
   await page.getByRole('link', {name: 'pay-0@4', exact: true}).click();
   await page.locator('.opened').getByText('bill 4').waitFor();
+
+  await go('queues/pay-more', 'pay-more');
+  await press('Put a job');
+  await act({Value: 'by hand'}, /get this record/, 'Write it', /Written to/, 'put-a-job');
+  await row(/ready 0 null by hand/).waitFor();
+
+  // One field changes one setting, and the plan refuses what the creation would.
+  await go('queues', 'Queues');
+  await press('Create a queue');
+  await fill({Name: 'post', Lease: '13h'});
+  await press('Show the plan', dialog);
+  await dialog.getByText('to 12h, not 13h').waitFor();
+  await act({Lease: '', Attempts: '7'}, '7 attempts or 5 crashes', 'Create it', /post was created/, 'create-a-queue');
+  await go('queues/post', 'post');
+  await page.getByText('Crash limit 5').waitFor();
+  await page.getByText(/^Backoff 1 s to (1 min|60 s)$/).waitFor();
+
+  // A group's stuck record is skipped, and an existing group is not created again.
+  await call('AdminService/CreateTopic', {name: 'bills', partitions: 1});
+  await call('topics/bills/records', {records: Array.from({length: 1300}, () => ({value: 'bill'}))});
+  const audit = {Name: 'audit', Topic: 'bills', 'Go to': 'offset'};
+  await go('groups', 'Groups');
+  await press('Create a group');
+  await fill(audit);
+  await dialog.getByLabel('Offset', {exact: true}).fill('1,235');
+  await act({}, '1,235', 'Create it', /audit was created/, 'create-a-group');
+  await press('Create a group');
+  await fill({...audit, 'Go to': 'earliest'});
+  await press('Show the plan', dialog);
+  await dialog.getByText(/already exists/).waitFor();
+  await press('Cancel', dialog);
+  await go('groups/audit', 'audit');
+  await page.getByText('65 records behind').waitFor();
+  await photo('stuck-group');
+  await press('Skip the next record of bills-0');
+  await act({}, 'The group skips 1 record', 'Skip it', /1 partition moved/, 'skip-a-record');
+  await page.setViewportSize(PHONE);
+  await page.getByRole('link', {name: 'Open record 1236 of bills-0'}).click();
+  await page.locator('.opened').waitFor();
+  await photo('phone-stuck-record');
+  await press('Skip this record');
+  await act({}, '1,237', 'Skip it', /1 partition moved/, 'phone-skip-a-record');
+  await page.setViewportSize(WIDE);
 
   // A port that serves no records still lists the jobs.
   const offered = await (await fetch(`${address}v1/`)).json();

@@ -196,11 +196,11 @@ const createQueues = async (page, {act, dialog, fill, go, photo, press}) => {
   await press('Create a queue');
   await fill({Name: 'salaries'});
   await press('Show the plan', dialog);
-  await dialog.getByText('You have no right to ALTER_CONFIGS group salaries.').waitFor();
+  await dialog.getByRole('alert').getByText(/salaries/).waitFor();
   await photo('queue-form');
   await act({Name: 'shop-mail', Lease: '5m'}, 'Topic shop-mail.dead is created.', 'Create it', /shop-mail was created/, 'create-a-queue');
   await press('Create a queue');
-  await act({Name: 'shop-packing', Topic: 'shop-orders'}, /has 200 records. Each becomes a job/, 'Create it', /was created/, 'create-on-a-topic');
+  await act({Name: 'shop-packing', Topic: 'shop-orders'}, /has 200 records/, 'Create it', /was created/, 'create-on-a-topic');
   await page.getByRole('link', {name: 'shop-mail'}).click();
   await page.getByText('Lease 5 min').waitFor();
 };

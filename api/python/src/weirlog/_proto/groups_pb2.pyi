@@ -437,18 +437,20 @@ class OffsetResetResult(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., old_offset: _Optional[int] = ..., new_offset: _Optional[int] = ..., problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ...) -> None: ...
 
 class SetOffsetsRequest(_message.Message):
-    __slots__ = ["group_id", "offsets", "request_id", "routing", "validate_only"]
+    __slots__ = ["group_id", "offsets", "only_new_group", "request_id", "routing", "validate_only"]
     GROUP_ID_FIELD_NUMBER: _ClassVar[int]
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
+    ONLY_NEW_GROUP_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     ROUTING_FIELD_NUMBER: _ClassVar[int]
     VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     group_id: str
     offsets: _containers.RepeatedCompositeFieldContainer[OffsetReset]
+    only_new_group: bool
     request_id: bytes
     routing: _common_pb2.Routing
     validate_only: bool
-    def __init__(self, group_id: _Optional[str] = ..., offsets: _Optional[_Iterable[_Union[OffsetReset, _Mapping]]] = ..., validate_only: bool = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, group_id: _Optional[str] = ..., offsets: _Optional[_Iterable[_Union[OffsetReset, _Mapping]]] = ..., validate_only: bool = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., request_id: _Optional[bytes] = ..., only_new_group: bool = ...) -> None: ...
 
 class SetOffsetsResponse(_message.Message):
     __slots__ = ["coordinator", "results"]

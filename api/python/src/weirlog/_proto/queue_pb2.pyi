@@ -25,16 +25,18 @@ JOB_STATE_UNSPECIFIED: JobState
 JOB_STATE_WAITING: JobState
 
 class AlterQueueRequest(_message.Message):
-    __slots__ = ["queue", "remove_topics", "set_topics", "settings"]
+    __slots__ = ["queue", "remove_topics", "set_topics", "settings", "validate_only"]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     REMOVE_TOPICS_FIELD_NUMBER: _ClassVar[int]
     SETTINGS_FIELD_NUMBER: _ClassVar[int]
     SET_TOPICS_FIELD_NUMBER: _ClassVar[int]
+    VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     queue: str
     remove_topics: _containers.RepeatedScalarFieldContainer[str]
     set_topics: _containers.RepeatedCompositeFieldContainer[QueueTopic]
     settings: QueueSettings
-    def __init__(self, queue: _Optional[str] = ..., set_topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., remove_topics: _Optional[_Iterable[str]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ...) -> None: ...
+    validate_only: bool
+    def __init__(self, queue: _Optional[str] = ..., set_topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., remove_topics: _Optional[_Iterable[str]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., validate_only: bool = ...) -> None: ...
 
 class AlterQueueResponse(_message.Message):
     __slots__ = ["coordinator", "warnings"]
@@ -57,7 +59,7 @@ class BlockingJob(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., offset: _Optional[int] = ..., waiting_jobs: _Optional[int] = ...) -> None: ...
 
 class ControlQueueRequest(_message.Message):
-    __slots__ = ["drop_job", "pause", "queue", "redrive", "request_id", "resume", "retry_all", "retry_job"]
+    __slots__ = ["drop_job", "kick_job", "pause", "queue", "redrive", "request_id", "resume", "retry_all", "retry_job", "validate_only"]
     class Pause(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
@@ -73,6 +75,7 @@ class ControlQueueRequest(_message.Message):
         __slots__ = []
         def __init__(self) -> None: ...
     DROP_JOB_FIELD_NUMBER: _ClassVar[int]
+    KICK_JOB_FIELD_NUMBER: _ClassVar[int]
     PAUSE_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     REDRIVE_FIELD_NUMBER: _ClassVar[int]
@@ -80,7 +83,9 @@ class ControlQueueRequest(_message.Message):
     RESUME_FIELD_NUMBER: _ClassVar[int]
     RETRY_ALL_FIELD_NUMBER: _ClassVar[int]
     RETRY_JOB_FIELD_NUMBER: _ClassVar[int]
+    VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     drop_job: QueuePosition
+    kick_job: QueuePosition
     pause: ControlQueueRequest.Pause
     queue: str
     redrive: ControlQueueRequest.Redrive
@@ -88,7 +93,8 @@ class ControlQueueRequest(_message.Message):
     resume: ControlQueueRequest.Resume
     retry_all: ControlQueueRequest.RetryAll
     retry_job: QueuePosition
-    def __init__(self, queue: _Optional[str] = ..., request_id: _Optional[bytes] = ..., pause: _Optional[_Union[ControlQueueRequest.Pause, _Mapping]] = ..., resume: _Optional[_Union[ControlQueueRequest.Resume, _Mapping]] = ..., drop_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_all: _Optional[_Union[ControlQueueRequest.RetryAll, _Mapping]] = ..., redrive: _Optional[_Union[ControlQueueRequest.Redrive, _Mapping]] = ...) -> None: ...
+    validate_only: bool
+    def __init__(self, queue: _Optional[str] = ..., request_id: _Optional[bytes] = ..., validate_only: bool = ..., pause: _Optional[_Union[ControlQueueRequest.Pause, _Mapping]] = ..., resume: _Optional[_Union[ControlQueueRequest.Resume, _Mapping]] = ..., drop_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_job: _Optional[_Union[QueuePosition, _Mapping]] = ..., retry_all: _Optional[_Union[ControlQueueRequest.RetryAll, _Mapping]] = ..., redrive: _Optional[_Union[ControlQueueRequest.Redrive, _Mapping]] = ..., kick_job: _Optional[_Union[QueuePosition, _Mapping]] = ...) -> None: ...
 
 class ControlQueueResponse(_message.Message):
     __slots__ = ["coordinator", "jobs"]
@@ -99,7 +105,7 @@ class ControlQueueResponse(_message.Message):
     def __init__(self, jobs: _Optional[int] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class CreateQueueRequest(_message.Message):
-    __slots__ = ["letter_offsets", "queue", "request_id", "settings", "topics"]
+    __slots__ = ["letter_offsets", "queue", "request_id", "settings", "topics", "validate_only"]
     class LetterOffsetsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -112,12 +118,14 @@ class CreateQueueRequest(_message.Message):
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
     SETTINGS_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
+    VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     letter_offsets: _containers.ScalarMap[int, int]
     queue: str
     request_id: bytes
     settings: QueueSettings
     topics: _containers.RepeatedCompositeFieldContainer[QueueTopic]
-    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., request_id: _Optional[bytes] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ...) -> None: ...
+    validate_only: bool
+    def __init__(self, queue: _Optional[str] = ..., topics: _Optional[_Iterable[_Union[QueueTopic, _Mapping]]] = ..., settings: _Optional[_Union[QueueSettings, _Mapping]] = ..., request_id: _Optional[bytes] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ..., validate_only: bool = ...) -> None: ...
 
 class CreateQueueResponse(_message.Message):
     __slots__ = ["coordinator", "warnings"]
@@ -234,14 +242,16 @@ class JobQuery(_message.Message):
     def __init__(self, topics: _Optional[_Iterable[str]] = ..., states: _Optional[_Iterable[_Union[JobState, str]]] = ..., max_jobs: _Optional[int] = ..., **kwargs) -> None: ...
 
 class KickQueueRequest(_message.Message):
-    __slots__ = ["max_jobs", "queue", "request_id"]
+    __slots__ = ["max_jobs", "queue", "request_id", "validate_only"]
     MAX_JOBS_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    VALIDATE_ONLY_FIELD_NUMBER: _ClassVar[int]
     max_jobs: int
     queue: str
     request_id: bytes
-    def __init__(self, queue: _Optional[str] = ..., max_jobs: _Optional[int] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    validate_only: bool
+    def __init__(self, queue: _Optional[str] = ..., max_jobs: _Optional[int] = ..., request_id: _Optional[bytes] = ..., validate_only: bool = ...) -> None: ...
 
 class KickQueueResponse(_message.Message):
     __slots__ = ["coordinator", "kicked"]

@@ -33,6 +33,21 @@ public final class Quantities {
         return quantity(text, MILLIS);
     }
 
+    /// Returns the shortest text that [#millis] reads as this duration.
+    public static String showMillis(long millis) {
+        if (millis == 0 || millis % 1_000 != 0) {
+            return millis + "ms";
+        }
+        long seconds = millis / 1_000;
+        if (seconds % 86_400 == 0) {
+            return seconds / 86_400 + "d";
+        }
+        if (seconds % 3_600 == 0) {
+            return seconds / 3_600 + "h";
+        }
+        return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+    }
+
     private static long quantity(String text, Map<String, Long> units) {
         var matcher = QUANTITY.matcher(text);
         if (!matcher.matches()) {

@@ -94,7 +94,8 @@ class GroupCommandsTest extends CommandsBase {
         var no = withInput("n\n", "group seek asked --topic orders --to latest");
         assertEquals(1, no.code());
         assertTrue(no.err().endsWith("weirlog: nothing was set: answer yes, or use --yes\n"), no.err());
-        assertTrue(no.out().lines().anyMatch(line -> line.matches("orders-0 +0 +50")), no.out());
+        assertTrue(no.err().lines().anyMatch(line -> line.matches("orders-0 +0 +50")), no.err());
+        assertTrue(no.err().contains("The group skips 100 records"), no.err());
         assertEquals(List.of(50L, 50L), lags("asked"));
         assertEquals(1, withInput("n\n", "group delete asked").code());
         assertEquals(

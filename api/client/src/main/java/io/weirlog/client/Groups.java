@@ -155,7 +155,7 @@ public final class Groups {
     }
 
     /// Resets the offsets of a group without members, and creates the group if needed. Returns one outcome for each
-    /// partition, ordered by topic and partition.
+    /// partition, ordered by topic and partition. If one partition cannot be moved, all are refused.
     ///
     /// @throws WeirlogException `GROUP_NOT_EMPTY`, `UNKNOWN_TOPIC`
     public List<SeekOutcome> seek(String group, Collection<GroupSeek> seeks) {

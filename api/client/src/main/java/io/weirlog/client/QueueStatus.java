@@ -40,6 +40,11 @@ public final class QueueStatus {
         return queue.getSummary().getHolds();
     }
 
+    /// Returns whether the queue has a dead topic that the description lacks, because the caller may not describe it.
+    public boolean hidesDeadTopic() {
+        return !queue.getSettings().hasDeadTopic();
+    }
+
     /// Returns the [crash limit][QueueSettings.Builder#maxCrashes], or empty if only the attempts limit crashes.
     public OptionalInt maxCrashes() {
         var settings = queue.getSettings();

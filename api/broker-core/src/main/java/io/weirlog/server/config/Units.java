@@ -62,18 +62,7 @@ public final class Units {
 
     /// Formats a duration in the largest unit that divides it, so that it parses back to the same milliseconds.
     public static String showDuration(Duration duration) {
-        long millis = duration.toMillis();
-        if (millis == 0 || millis % 1_000 != 0) {
-            return millis + "ms";
-        }
-        long seconds = millis / 1_000;
-        if (seconds % 86_400 == 0) {
-            return seconds / 86_400 + "d";
-        }
-        if (seconds % 3_600 == 0) {
-            return seconds / 3_600 + "h";
-        }
-        return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+        return Quantities.showMillis(duration.toMillis());
     }
 
     /// A time with its zone, as in ISO 8601 and RFC 3339. A blank may stand for the `T` and before the zone, which is

@@ -4,6 +4,9 @@ import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
+import io.weirlog.v1.DeleteGroupRequest;
+import io.weirlog.v1.GroupsServiceGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -22,8 +25,18 @@ final class GroupDeleteCommand extends ClientCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            confirmation.require(streams(), "Delete group " + name + " and its committed offsets?", "deleted");
-            client.groups().delete(name);
+            if (confirmation.isGiven()) {
+                client.groups().delete(name);
+            } else {
+                var request = DeleteGroupRequest.newBuilder().setGroupId(name).build();
+                var _ = new Plans(client.calls(), streams())
+                        .carryOut(
+                                GroupsServiceGrpc.getDeleteGroupMethod(),
+                                request,
+                                confirmation,
+                                "Delete group " + name + "?",
+                                "deleted");
+            }
             print(() -> "deleted group " + name, () -> Json.object("deleted", name));
         }
         return ExitCode.OK;

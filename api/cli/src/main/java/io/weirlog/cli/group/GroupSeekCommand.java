@@ -5,15 +5,22 @@ import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.ErrorLines;
-import io.weirlog.client.GroupSeek;
+import io.weirlog.cli.support.Plans;
+import io.weirlog.cli.support.StartPositions;
 import io.weirlog.client.PartitionRef;
-import io.weirlog.client.SeekOutcome;
-import io.weirlog.client.SeekTo;
 import io.weirlog.client.StartAt;
+import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.Uuids;
+import io.weirlog.server.group.OffsetResets;
+import io.weirlog.v1.GroupsServiceGrpc;
+import io.weirlog.v1.OffsetReset;
+import io.weirlog.v1.OffsetResetResult;
+import io.weirlog.v1.SetOffsetsRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -27,14 +34,20 @@ import picocli.CommandLine.Parameters;
         description = {
             "Reset the offsets of a group that has no members. Shows the old and new offsets, and asks"
                     + " for confirmation.",
-            "Exits with 1 if this fails for any partition."
+            "If one partition cannot be moved, none is, and the command exits with 1."
         })
 final class GroupSeekCommand extends ClientCommand {
-    private static final Columns<SeekOutcome> COLUMNS = new Columns<SeekOutcome>()
-            .partition(SeekOutcome::partition)
-            .column("OLD OFFSET", "old_offset", SeekOutcome::before)
-            .column("NEW OFFSET", "new_offset", SeekOutcome::after)
-            .jsonOnly("problem", GroupSeekCommand::why);
+    private static final Columns<OffsetResetResult> COLUMNS = new Columns<OffsetResetResult>()
+            .partition(one -> new PartitionRef(one.getTopic(), one.getPartition()))
+            .column(
+                    "OLD OFFSET",
+                    "old_offset",
+                    one -> one.hasOldOffset() ? OptionalLong.of(one.getOldOffset()) : OptionalLong.empty())
+            .column(
+                    "NEW OFFSET",
+                    "new_offset",
+                    one -> one.hasNewOffset() ? OptionalLong.of(one.getNewOffset()) : OptionalLong.empty())
+            .jsonOnly("problem", one -> ErrorLines.oneLine(one.getProblem().getMessage()));
 
     @Mixin
     private final Confirmation confirmation = new Confirmation();
@@ -78,79 +91,40 @@ final class GroupSeekCommand extends ClientCommand {
                 description = "Move the committed offset forward by N, or back if N is negative.")
         private @Nullable Long shift;
 
-        SeekTo seekTo() {
-            return Optional.ofNullable(position)
-                    .map(SeekTo::position)
-                    .or(() -> Optional.ofNullable(age).map(SeekTo::age))
-                    .or(() -> Optional.ofNullable(shift).map(SeekTo::shift))
-                    .orElseThrow();
+        OffsetReset.Builder reset() {
+            var reset = OffsetReset.newBuilder();
+            Optional.ofNullable(position).map(StartPositions::of).ifPresent(reset::setPosition);
+            Optional.ofNullable(age).map(ProtoTimes::duration).ifPresent(reset::setAge);
+            Optional.ofNullable(shift).ifPresent(reset::setShiftBy);
+            return reset;
         }
     }
 
     @Override
     public Integer call() throws CommandFailed {
+        var request = SetOffsetsRequest.newBuilder()
+                .setGroupId(name)
+                .setValidateOnly(dryRun)
+                .setRequestId(Uuids.bytes(UUID.randomUUID()));
+        var reset = destination.reset().setTopic(topic);
+        partitions.forEach(partition -> request.addOffsets(reset.clone().setPartition(partition)));
+        if (partitions.isEmpty()) {
+            request.addOffsets(reset);
+        }
         try (var client = bootstrap.client()) {
-            var groups = client.groups();
-            if (dryRun) {
-                return tell(groups.planSeek(name, wanted()));
-            }
-            if (confirmation.isGiven()) {
-                return tell(groups.seek(name, wanted()));
-            }
-            var plan = groups.planSeek(name, wanted());
-            if (!output.json()) {
-                streams().out().println(COLUMNS.table(plan));
-            }
-            var shown = shown(plan);
-            if (shown.isEmpty() || !Confirmation.ask(streams(), "Set them?")) {
-                var _ = complain(plan);
-                throw shown.isEmpty()
-                        ? new CommandFailed("nothing was set: no partition's offset can be changed")
-                        : Confirmation.declined("set");
-            }
-            // Set exactly the offsets that were shown, even if records have arrived or aged since.
-            return Math.max(complain(plan), tell(groups.seek(name, shown)));
-        }
-    }
-
-    private List<GroupSeek> wanted() {
-        var to = destination.seekTo();
-        return partitions.isEmpty()
-                ? List.of(GroupSeek.topic(topic, to))
-                : partitions.stream()
-                        .map(partition -> GroupSeek.partition(new PartitionRef(topic, partition), to))
-                        .toList();
-    }
-
-    private static List<GroupSeek> shown(List<SeekOutcome> plan) {
-        return plan.stream()
-                .filter(one -> one.after().isPresent())
-                .map(one -> GroupSeek.partition(
-                        one.partition(),
-                        SeekTo.position(StartAt.offset(one.after().getAsLong()))))
-                .toList();
-    }
-
-    private int tell(List<SeekOutcome> outcomes) {
-        print(COLUMNS, outcomes);
-        return complain(outcomes);
-    }
-
-    /// Reports the refused partitions, and returns the exit code.
-    private int complain(List<SeekOutcome> outcomes) {
-        int code = ExitCode.OK;
-        for (var outcome : outcomes) {
-            if (outcome.refused().isPresent()) {
-                code = ExitCode.SOFTWARE;
-                streams().report(outcome.partition() + ": " + why(outcome));
+            var method = GroupsServiceGrpc.getSetOffsetsMethod();
+            var moved = dryRun || confirmation.isGiven()
+                    ? client.calls().call(method, request.build())
+                    : new Plans(client.calls(), streams())
+                            .carryOut(method, request.build(), confirmation, "Set them?", "set")
+                            .response()
+                            .orElseThrow();
+            print(COLUMNS, moved.getResultsList());
+            var refusal = OffsetResets.refusal(moved);
+            if (refusal.isPresent()) {
+                throw new CommandFailed(refusal.get().getMessage());
             }
         }
-        return code;
-    }
-
-    private static String why(SeekOutcome outcome) {
-        return outcome.refused()
-                .map(why -> ErrorLines.oneLine(String.valueOf(why.getMessage())))
-                .orElse("");
+        return ExitCode.OK;
     }
 }

@@ -2,6 +2,7 @@ package io.weirlog.cli.queue;
 
 import io.weirlog.client.PartitionRef;
 import io.weirlog.common.SafeText;
+import io.weirlog.v1.QueuePosition;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -11,6 +12,14 @@ record JobName(PartitionRef partition, long offset) {
     static final String LABEL = "TOPIC-PARTITION@OFFSET";
 
     private static final Pattern FORM = Pattern.compile("(.+)-(\\d{1,9})@(\\d{1,18})");
+
+    QueuePosition position() {
+        return QueuePosition.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setOffset(offset)
+                .build();
+    }
 
     @Override
     public String toString() {

@@ -2,7 +2,11 @@ package io.weirlog.cli.queue;
 
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
-import io.weirlog.client.QueueDescription;
+import io.weirlog.cli.support.Plans;
+import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.Plan;
+import io.weirlog.v1.PlanTone;
+import io.weirlog.v1.QueueServiceGrpc;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -35,27 +39,32 @@ final class QueueAlterCommand extends NamedQueueCommand {
                     "nothing to change: give a setting such as --max-attempts, --topic or --remove-topic");
         }
         try (var client = bootstrap.client()) {
-            if (!removed.isEmpty() && !confirmation.isGiven()) {
-                confirmRemoval(client.queues().describe(name));
-            }
-            client.queues().alter(name, flags.topics(), removed, flags.settings(), this::warn);
+            var request = AlterQueueRequest.newBuilder()
+                    .setQueue(name)
+                    .addAllRemoveTopics(removed)
+                    .setSettings(flags.settings().proto());
+            flags.topics()
+                    .forEach((topic, priority) ->
+                            request.addSetTopicsBuilder().setTopic(topic).setPriority(priority));
+            var method = QueueServiceGrpc.getAlterQueueMethod();
+            var done = removed.isEmpty() || confirmation.isGiven()
+                    ? client.calls().call(method, request.build())
+                    : new Plans(client.calls(), streams())
+                            .carryOut(method, request.build(), this::confirmLoss)
+                            .response()
+                            .orElseThrow();
+            done.getWarningsList().forEach(this::warn);
             var queue = client.queues().status(name);
-            print(() -> "altered " + QueueOutput.title(queue.description()), () -> QueueOutput.json(queue));
+            print(() -> "altered " + QueueOutput.title(queue), () -> QueueOutput.json(queue));
         }
         return ExitCode.OK;
     }
 
-    private void confirmRemoval(QueueDescription queue) throws CommandFailed {
-        var unfinished = queue.partitions().stream()
-                .filter(one -> one.openJobs() > 0
-                        || one.nextOffset() < one.endOffset()
-                        || one.problem().isPresent())
-                .map(one -> one.partition().topic())
-                .filter(removed::contains)
-                .distinct()
-                .toList();
-        if (!unfinished.isEmpty()) {
-            unfinished.forEach(topic -> warn("this drops the unfinished jobs of topic " + topic));
+    /// A plan without terms is that of a broker which cannot tell the loss.
+    private void confirmLoss(Plan plan) throws CommandFailed {
+        if (!plan.hasTerms()
+                || plan.getPartsList().stream().anyMatch(part -> part.getTone() == PlanTone.PLAN_TONE_LOSS)) {
+            streams().err().println(Plans.text(plan));
             confirmation.require(streams(), "Change queue " + name + "?", "changed");
         }
     }

@@ -34,8 +34,7 @@ final class QueueCreateCommand extends NamedQueueCommand {
             });
             var queue = created.orElseGet(() -> client.queues().status(name));
             print(
-                    () -> (created.isPresent() ? "created " : "kept the existing ")
-                            + QueueOutput.title(queue.description()),
+                    () -> (created.isPresent() ? "created " : "kept the existing ") + QueueOutput.title(queue),
                     () -> QueueOutput.json(queue));
             streams().out().flush();
             queue.description().summary().topics().keySet().forEach(topic -> noteDeletion(client.admin(), topic));

@@ -3,6 +3,9 @@ package io.weirlog.cli.queue;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
 import io.weirlog.cli.support.Json;
+import io.weirlog.cli.support.Plans;
+import io.weirlog.v1.ControlQueueRequest;
+import io.weirlog.v1.QueueServiceGrpc;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -29,8 +32,20 @@ final class QueueDropCommand extends NamedQueueCommand {
     public Integer call() throws CommandFailed {
         var job = named.orElseThrow();
         try (var client = bootstrap.client()) {
-            confirmation.require(streams(), "Drop job " + job + " without a dead letter?", "dropped");
-            if (!client.queues().drop(name, job.partition(), job.offset())) {
+            var request = ControlQueueRequest.newBuilder().setQueue(name).setDropJob(job.position());
+            boolean isDropped = confirmation.isGiven()
+                    ? client.queues().drop(name, job.partition(), job.offset())
+                    : new Plans(client.calls(), streams())
+                            .carryOut(
+                                    QueueServiceGrpc.getControlQueueMethod(),
+                                    request.build(),
+                                    confirmation,
+                                    "Drop it?",
+                                    "dropped")
+                            .response()
+                            .filter(done -> done.getJobs() > 0)
+                            .isPresent();
+            if (!isDropped) {
                 throw new CommandFailed("queue " + name + " has no unfinished job " + job);
             }
             print(() -> "dropped job " + job, () -> Json.object("dropped", job.toString()));

@@ -27,7 +27,8 @@ final class QueueOutput {
 
     private QueueOutput() {}
 
-    static String title(QueueDescription queue) {
+    static String title(QueueStatus status) {
+        var queue = status.description();
         var topics = queue.summary().topics();
         return "queue " + queue.summary().queue()
                 + (topics.isEmpty()
@@ -36,7 +37,10 @@ final class QueueOutput {
                 + queue.settings()
                         .deadTopic()
                         .map(topic -> "; dead jobs go to " + topic)
-                        .orElse("; dead jobs are only counted");
+                        .orElse(
+                                status.hidesDeadTopic()
+                                        ? "; dead jobs go to a topic that you may not see"
+                                        : "; dead jobs are only counted");
     }
 
     private static String topics(Map<String, Integer> topics) {
@@ -86,7 +90,7 @@ final class QueueOutput {
                         oldest(jobs));
         return String.join(
                 System.lineSeparator(),
-                title(queue),
+                title(status),
                 settings(queue.settings(), status.maxCrashes()),
                 status.holds()
                         ? "hold: retention.ms and compaction wait for unfinished jobs"

@@ -3,13 +3,17 @@ package io.weirlog.cli.queue;
 import io.weirlog.cli.support.Columns;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Confirmation;
+import io.weirlog.cli.support.Plans;
 import io.weirlog.cli.support.Quantities;
+import io.weirlog.cli.support.StartPositions;
 import io.weirlog.client.PartitionRef;
 import io.weirlog.client.StartAt;
+import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.SeekQueueRequest;
+import io.weirlog.v1.SeekQueueResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -19,8 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "seek",
         description = {
-            "Move a queue to other offsets, to skip jobs or to do them again. Shows the old and new"
-                    + " offsets, and asks for confirmation.",
+            "Move a queue to other offsets, to skip jobs or to do them again. Shows the new offsets, and asks for confirmation.",
             "All records from the new offsets on become jobs that are ready for workers. Unfinished jobs"
                     + " before the new offsets are dropped."
         })
@@ -55,21 +58,26 @@ final class QueueSeekCommand extends NamedQueueCommand {
     @Override
     public Integer call() throws CommandFailed {
         try (var client = bootstrap.client()) {
-            var queues = client.queues();
             var before = new HashMap<PartitionRef, OptionalLong>();
-            queues.describe(name).partitions().forEach(one -> before.put(one.partition(), one.startOffset()));
-            var plan =
-                    queues.planSeek(name, topic, partition.map(OptionalInt::of).orElse(OptionalInt.empty()), position);
-            var moves = new ArrayList<Move>();
-            plan.forEach(
-                    (one, offset) -> moves.add(new Move(one, before.getOrDefault(one, OptionalLong.empty()), offset)));
-            long dropped = plan.isEmpty() ? 0 : queues.droppedBySeek(name, plan).orElse(0);
-            if (dropped > 0) {
-                warn("this seek drops up to " + Quantities.count(dropped, "unfinished job"));
+            client.queues().describe(name).partitions().forEach(one -> before.put(one.partition(), one.startOffset()));
+            var request = SeekQueueRequest.newBuilder().setQueue(name).setValidateOnly(dryRun);
+            var seek = request.addSeeksBuilder().setTopic(topic.orElse("")).setPosition(StartPositions.of(position));
+            partition.ifPresent(seek::setPartition);
+            var method = QueueServiceGrpc.getSeekQueueMethod();
+            boolean asks = !dryRun && !confirmation.isGiven();
+            var done = asks
+                    ? new Plans(client.calls(), streams())
+                            .carryOut(method, request.build(), confirmation, "Set them?", "set")
+                            .response()
+                            .orElse(SeekQueueResponse.getDefaultInstance())
+                    : client.calls().call(method, request.build());
+            if (!asks && done.getDroppedJobs() > 0) {
+                warn("this seek drops up to " + Quantities.count(done.getDroppedJobs(), "unfinished job"));
             }
-            if (!dryRun) {
-                confirmation.require(streams(), COLUMNS.table(moves) + "\nSet them?", "set");
-                queues.seek(name, plan);
+            var moves = new ArrayList<Move>();
+            for (var to : done.getPositionsList()) {
+                var one = new PartitionRef(to.getTopic(), to.getPartition());
+                moves.add(new Move(one, before.getOrDefault(one, OptionalLong.empty()), to.getOffset()));
             }
             print(COLUMNS, moves);
         }

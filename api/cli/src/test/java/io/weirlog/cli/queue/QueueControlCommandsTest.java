@@ -70,6 +70,8 @@ class QueueControlCommandsTest extends QueueNode {
         create("again", "job");
         done("queue take again --settle bury");
         awaitJobs("again", jobs -> jobs.deadLetters() == 1);
+        assertContains("get 1 dead job again", done("queue kick again --redrive --dry-run"));
+        assertContains("get again.dead-0@0 again", done("queue kick again --job again.dead-0@0 --dry-run"));
         assertEquals("kicked 1 job", done("queue kick again --redrive"));
         var job = take("again");
         assertEquals(List.of("again", "job"), List.of(job.record().topic(), job.text()));

@@ -95,9 +95,9 @@ final class Administration {
                     QueueError.BUSY, "another request has just changed the queue's topics or its hold: try again");
         }
         long open = queue.slots().records() + queue.pages().jobs();
-        if (after.ordered() != before.ordered() && open > 0) {
-            return RequestChecks.invalid(
-                    "the order by key can change only while no job is open, and %d are".formatted(open));
+        var disorder = RequestChecks.orderProblem(before, after, open);
+        if (disorder.isPresent()) {
+            return RequestChecks.invalid(disorder.get());
         }
         var added = new ArrayList<>(after.allTopics());
         added.removeAll(Set.copyOf(before.allTopics()));

@@ -113,7 +113,9 @@ final class Kicks {
     void follow(Source source, long end) {
         long counted = lastCount.flatMap(count -> count.reached(source)).orElse(0L);
         isOutdated |= end > Math.max(counted, LetterScan.firstUnkicked(source))
-                || lastCount.filter(count -> count.found() != queue.meta().letters()).isPresent();
+                || lastCount
+                        .filter(count -> count.found() != queue.meta().letters())
+                        .isPresent();
     }
 
     /// Stores whether the letters that the next complete scan misses were deleted.

@@ -104,8 +104,10 @@ public final class OffsetResets {
                 }
                 case TopicLookup.Found.Topic(var topic) ->
                     numbers(topic, number)
-                            .forEach(partition -> wanted.add(new Wanted(
-                                    reset.toBuilder().setPartition(partition).build())));
+                            .forEach(partition -> wanted.add(new Wanted(reset.toBuilder()
+                                    .setTopic(topic.name())
+                                    .setPartition(partition)
+                                    .build())));
             }
         }
         return wanted.isEmpty() || wanted.size() > OFFSETS_MAX

@@ -125,7 +125,8 @@ public final class QueueCauses {
     private static void addLosses(DescribeQueueResponse queue, List<Finding> findings) {
         var name = queue.getSummary().getQueue();
         var jobs = queue.getSummary().getFigures();
-        var topic = Optional.of(queue.getSettings().getDeadTopic()).filter(text -> !text.isEmpty());
+        var settings = queue.getSettings();
+        var topic = Optional.of(settings.getDeadTopic()).filter(text -> !text.isEmpty() || !settings.hasDeadTopic());
         var dead = topic.isPresent() ? jobs.getDeadLetters() : jobs.getDead();
         if (dead > 0) {
             findings.add(new QueueFinding.DeadJobs(name, dead, topic));

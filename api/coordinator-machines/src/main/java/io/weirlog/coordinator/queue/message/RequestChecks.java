@@ -1,5 +1,7 @@
 package io.weirlog.coordinator.queue.message;
 
+import static io.weirlog.common.Quantities.showMillis;
+
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,12 @@ public final class RequestChecks {
         var checks = new RequestChecks();
         checks.settings(settings);
         return checks.firstProblem;
+    }
+
+    public static Optional<String> orderProblem(QueueSettings before, QueueSettings after, long openJobs) {
+        return after.ordered() != before.ordered() && openJobs > 0
+                ? Optional.of("the order by key can change only while no job is open, and %d are".formatted(openJobs))
+                : Optional.empty();
     }
 
     /// Cuts a text to the length of a reason, between two code points.
@@ -137,8 +145,8 @@ public final class RequestChecks {
             // The minimum is 2, because the first crash may be the fault of another job of the same worker.
             within("the limit of crashes", settings.crashesMax(), 2, QueueLimits.ATTEMPTS_MAX);
         }
-        within("the backoff in milliseconds", settings.backoffMillis(), 0, QueueLimits.RETRY_MILLIS_MAX);
-        within("the longest backoff in milliseconds", settings.backoffMillisMax(), 0, QueueLimits.RETRY_MILLIS_MAX);
+        time("the backoff", settings.backoffMillis(), 0, QueueLimits.RETRY_MILLIS_MAX);
+        time("the longest backoff", settings.backoffMillisMax(), 0, QueueLimits.RETRY_MILLIS_MAX);
         within("the limit of open jobs", settings.openMax(), 1, QueueLimits.OPEN_MAX);
         long labelChars = settings.labels().entrySet().stream()
                 .mapToLong(label ->
@@ -215,11 +223,7 @@ public final class RequestChecks {
     private void verdict(LeaseVerdict verdict) {
         switch (verdict) {
             case LeaseVerdict.Retry retry ->
-                within(
-                        "the wait of a retry in milliseconds",
-                        retry.afterMillis().orElse(0),
-                        0,
-                        QueueLimits.RETRY_MILLIS_MAX);
+                time("the wait of a retry", retry.afterMillis().orElse(0), 0, QueueLimits.RETRY_MILLIS_MAX);
             case LeaseVerdict.Extend extend -> extend.millis().ifPresent(this::lease);
             case LeaseVerdict.Lost(var retry) -> verdict(retry);
             case LeaseVerdict.Done _,
@@ -230,8 +234,17 @@ public final class RequestChecks {
         }
     }
 
+    private void time(String what, long millis, long min, long max) {
+        if (millis < min || millis > max) {
+            require(
+                    false,
+                    "%s must be from %s to %s, not %s"
+                            .formatted(what, showMillis(min), showMillis(max), showMillis(millis)));
+        }
+    }
+
     private void lease(long millis) {
-        within("the lease in milliseconds", millis, 1, QueueLimits.LEASE_MILLIS_MAX);
+        time("the lease", millis, 1, QueueLimits.LEASE_MILLIS_MAX);
     }
 
     private void positive(String what, long value) {

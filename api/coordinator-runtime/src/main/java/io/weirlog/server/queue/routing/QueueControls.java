@@ -37,8 +37,10 @@ public final class QueueControls {
         var caller = LetterCodec.value(
                 LetterRights.configurer(RequestOrigin.current().client()));
         return change(request, rights)
-                .thenCompose(change -> calls.call(
-                        QueueRpcs.CHANGE, change.setConfigurer(caller).build()))
+                .thenCompose(change -> request.getValidateOnly() && !change.hasCountThrough()
+                        ? RoutedQueues.CHECKED
+                        : calls.call(
+                                QueueRpcs.CHANGE, change.setConfigurer(caller).build()))
                 .thenApply(done -> ControlQueueResponse.newBuilder()
                         .setJobs(done.getJobs())
                         .setCoordinator(done.getCoordinator())
@@ -56,7 +58,9 @@ public final class QueueControls {
             case RETRY_ALL -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
-            case KICK_JOB -> find(request.getQueue(), request.getKickJob()).thenApply(change::setKickThrough);
+            case KICK_JOB ->
+                find(request.getQueue(), request.getKickJob())
+                        .thenApply(request.getValidateOnly() ? change::setCountThrough : change::setKickThrough);
             case REDRIVE ->
                 queues.describe(request.getQueue()).thenApply(queue -> {
                     var settings = SettingsMessages.decode(queue);

@@ -2,6 +2,7 @@ package io.weirlog.server.queue.routing;
 
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueSettings;
+import io.weirlog.coordinator.queue.message.RequestChecks;
 import io.weirlog.coordinator.queue.message.Settlement;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.ChangeQueueResponse;
@@ -39,6 +40,7 @@ import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.KickQueueResponse;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.ListQueuesResponse;
+import io.weirlog.v1.QueuePartition;
 import io.weirlog.v1.SeekQueueRequest;
 import io.weirlog.v1.SeekQueueResponse;
 import java.util.List;
@@ -51,6 +53,10 @@ import java.util.function.Function;
 
 /// Implements [Queues] by calls to the coordinators.
 public final class RoutedQueues implements Queues {
+    /// Stands for the coordinator's answer to a request with `validate_only`.
+    static final CompletableFuture<ChangeQueueResponse> CHECKED =
+            CompletableFuture.completedFuture(ChangeQueueResponse.getDefaultInstance());
+
     private final TopicLookup topics;
     private final QueueCalls calls;
     private final QueueListing listing;
@@ -142,15 +148,19 @@ public final class RoutedQueues implements Queues {
                     var isConfigs = ConfigQueues.storesOnlyConfigs(request.getSettings(), request.getTopicsList());
                     return (isConfigs ? CompletableFuture.<Void>completedFuture(null) : refuseGroup(queue))
                             .thenRun(check)
-                            .thenCompose(_ -> held.mark(settings.heldSince(QueueSettings.DEFAULT)))
+                            .thenCompose(_ -> held.mark(
+                                    request.getValidateOnly() ? List.of() : settings.heldSince(QueueSettings.DEFAULT)))
                             .thenCompose(_ -> positions.letterStarts(request))
                             .thenAccept(found -> found.forEach(one -> message.addOffsets(one.offset())))
                             .thenCompose(_ -> positions.starts(queue, QueueSettings.DEFAULT, settings));
                 })
                 .thenCompose(offsets -> {
                     check.run(); // Again, because the steps before may have waited.
-                    return calls.create(
-                            signed(message, client).addAllOffsets(offsets).build());
+                    return request.getValidateOnly()
+                            ? CHECKED
+                            : calls.create(signed(message, client)
+                                    .addAllOffsets(offsets)
+                                    .build());
                 })
                 .thenApply(done -> CreateQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
@@ -204,16 +214,26 @@ public final class RoutedQueues implements Queues {
                     var before = SettingsMessages.decode(queue);
                     message.setAlter(held.storable(request));
                     var after = changed(message.getAlter(), before);
+                    if (request.getValidateOnly()) {
+                        long open = queue.getPartitionsList().stream()
+                                .mapToLong(QueuePartition::getOpenJobs)
+                                .sum();
+                        ProblemException.throwIfPresent(
+                                RequestChecks.orderProblem(before, after, open).map(ServerProblems::invalidRequest));
+                    }
                     check.accept(before, after);
                     if (held.areOn()) {
                         message.getCheckedHoldsBuilder().addAllTopics(after.heldSince(before));
                     }
                     return refuseGroup(queue, request)
-                            .thenCompose(_ -> held.mark(after.heldSince(before)))
+                            .thenCompose(
+                                    _ -> held.mark(request.getValidateOnly() ? List.of() : after.heldSince(before)))
                             .thenCompose(_ -> positions.starts(request.getQueue(), before, after));
                 })
-                .thenCompose(offsets -> calls.call(
-                        QueueRpcs.CHANGE, message.addAllOffsets(offsets).build()))
+                .thenCompose(offsets -> request.getValidateOnly()
+                        ? CHECKED
+                        : calls.call(
+                                QueueRpcs.CHANGE, message.addAllOffsets(offsets).build()))
                 .thenApply(done -> AlterQueueResponse.newBuilder()
                         .addAllWarnings(QueueNotices.warnings(
                                 request.getQueue(),
@@ -295,13 +315,15 @@ public final class RoutedQueues implements Queues {
 
     @Override
     public CompletableFuture<KickQueueResponse> kick(KickQueueRequest request) {
-        return calls.call(
-                QueueRpcs.KICK,
-                request.hasRequestId()
-                        ? request
-                        : request.toBuilder()
-                                .setRequestId(Uuids.bytes(UUID.randomUUID()))
-                                .build());
+        return request.getValidateOnly()
+                ? CompletableFuture.completedFuture(KickQueueResponse.getDefaultInstance())
+                : calls.call(
+                        QueueRpcs.KICK,
+                        request.hasRequestId()
+                                ? request
+                                : request.toBuilder()
+                                        .setRequestId(Uuids.bytes(UUID.randomUUID()))
+                                        .build());
     }
 
     @Override

@@ -76,10 +76,11 @@ public final class SettingsMessages {
                 .setQueue(request.getQueue())
                 .addAllSetTopics(request.getTopicsList())
                 .setSettings(request.getSettings())
+                .setValidateOnly(request.getValidateOnly())
                 .build();
     }
 
-    static QueueSettings apply(AlterQueueRequest change, QueueSettings before) {
+    public static QueueSettings apply(AlterQueueRequest change, QueueSettings before) {
         var given = change.getSettings();
         var topics = new TreeMap<>(before.topics());
         change.getRemoveTopicsList().forEach(topics::remove);

@@ -40,6 +40,7 @@ public sealed interface QueueFinding extends Finding {
             implements QueueFinding {}
 
     /// @param topic the dead topic, or empty if the jobs were only counted
+    /// @param topic has an empty name if the caller may not see the dead topic
     public record DeadJobs(String queue, long jobs, Optional<String> topic) implements QueueFinding {}
 
     public record LettersStuck(String queue, LetterObstacle obstacle) implements QueueFinding {}

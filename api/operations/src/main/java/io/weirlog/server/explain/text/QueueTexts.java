@@ -157,13 +157,20 @@ public final class QueueTexts {
         var jobs = FindingTexts.count(dead.jobs(), "dead job");
         var cause = "A job dies when a worker buries it, or when its last attempt fails.";
         return dead.topic()
-                .map(topic -> text(
-                        kind,
-                        "has " + jobs,
-                        cause,
-                        "Read the reasons in " + topic + ", remove the cause, and kick the jobs.",
-                        ShellCommand.format("weirlog consume %s --last 20 --print value,headers", topic),
-                        ShellCommand.format("weirlog queue kick %s", queue)))
+                .map(topic -> topic.isEmpty()
+                        ? text(
+                                kind,
+                                "has " + jobs,
+                                cause,
+                                "They are kept in a topic that you may not see. Ask its owner to kick them.",
+                                describe())
+                        : text(
+                                kind,
+                                "has " + jobs,
+                                cause,
+                                "Read the reasons in " + topic + ", remove the cause, and kick the jobs.",
+                                ShellCommand.format("weirlog consume %s --last 20 --print value,headers", topic),
+                                ShellCommand.format("weirlog queue kick %s", queue)))
                 .orElseGet(() -> text(
                         kind,
                         "has dropped " + jobs + " since its creation",

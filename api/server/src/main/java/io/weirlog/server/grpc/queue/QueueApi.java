@@ -35,7 +35,6 @@ import io.weirlog.v1.KickQueueRequest;
 import io.weirlog.v1.KickQueueResponse;
 import io.weirlog.v1.ListQueuesRequest;
 import io.weirlog.v1.ListQueuesResponse;
-import io.weirlog.v1.Problem;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.QueueServiceGrpc;
@@ -127,27 +126,31 @@ public final class QueueApi {
                 .filter(topic -> topics.image().topic(topic).isPresent())
                 .toList());
         if (refusal.isPresent()) {
-            return refuseUnlessExists(request.getQueue(), refusal.get());
+            // Programs often create their queue at each start, and expect to hear that it exists.
+            return requireAbsent(request.getQueue()).thenCompose(_ -> ProblemException.failed(refusal.get()));
         }
         boolean wasRehearsing = topics.image().isRehearsing();
+        var absent = request.getValidateOnly()
+                ? requireAbsent(request.getQueue())
+                : CompletableFuture.<Void>completedFuture(null);
         return new SafeQueues(topics, queues, services)
                 .create(
                         whole,
                         ConfigQueues.readsOwnTopic(request),
-                        one -> queues.create(one, client, () -> {
+                        one -> absent.thenCompose(_ -> queues.create(one, client, () -> {
                             ProblemException.throwIfPresent(
                                     MirrorProblems.rehearsalChanged(topics.image(), wasRehearsing));
                             requireTopics(SettingsMessages.asChange(one));
                             holds.require(held);
-                        }));
+                        })));
     }
 
-    /// Programs often create their queue at each start, and expect to hear that it exists.
-    private CompletableFuture<CreateQueueResponse> refuseUnlessExists(String queue, Problem refusal) {
+    private CompletableFuture<Void> requireAbsent(String queue) {
         return queues.describe(queue).handle((_, failure) -> {
             var problem = failure == null ? QueueProblems.exists(queue) : Relay.problem(topics.self(), failure);
-            throw new ProblemException(
-                    problem.getReason() == ErrorReason.ERROR_REASON_UNKNOWN_QUEUE ? refusal : problem);
+            ProblemException.throwIfPresent(
+                    Optional.of(problem).filter(one -> one.getReason() != ErrorReason.ERROR_REASON_UNKNOWN_QUEUE));
+            return null;
         });
     }
 

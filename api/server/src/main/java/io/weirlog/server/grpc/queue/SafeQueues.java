@@ -55,8 +55,12 @@ final class SafeQueues {
             Function<CreateQueueRequest, CompletableFuture<CreateQueueResponse>> create) {
         var own = Optional.of(request.getQueue()).filter(_ -> readsOwnTopic);
         return withDeadTopic(request)
-                .thenCompose(whole -> withTopics(SettingsMessages.asChange(whole), own, () -> create.apply(whole))
-                        .thenCompose(done -> keepLetters(whole.getSettings().getDeadTopic())
+                .thenCompose(whole -> withTopics(
+                                SettingsMessages.asChange(whole),
+                                own,
+                                () -> create.apply(whole),
+                                CreateQueueResponse.getDefaultInstance())
+                        .thenCompose(done -> keepLetters(SettingsMessages.asChange(whole))
                                 .thenApply(warnings -> done.toBuilder()
                                         .addAllWarnings(warnings)
                                         .build())));
@@ -65,8 +69,8 @@ final class SafeQueues {
     /// @param alter fails with `UNKNOWN_TOPIC` if the request is valid, but a topic is missing
     CompletableFuture<AlterQueueResponse> alter(
             AlterQueueRequest request, Supplier<CompletableFuture<AlterQueueResponse>> alter) {
-        return withTopics(request, Optional.empty(), alter)
-                .thenCompose(done -> keepLetters(request.getSettings().getDeadTopic())
+        return withTopics(request, Optional.empty(), alter, AlterQueueResponse.getDefaultInstance())
+                .thenCompose(done -> keepLetters(request)
                         .thenApply(warnings ->
                                 done.toBuilder().addAllWarnings(warnings).build()));
     }
@@ -100,8 +104,10 @@ final class SafeQueues {
     }
 
     /// Repeats a call that has missed only the queue's own topic or its dead topic, after creating them.
+    ///
+    /// @param checked the result of a `validate_only` call whose topics could be created
     private <R> CompletableFuture<R> withTopics(
-            AlterQueueRequest change, Optional<String> own, Supplier<CompletableFuture<R>> call) {
+            AlterQueueRequest change, Optional<String> own, Supplier<CompletableFuture<R>> call, R checked) {
         var dead = change.getSettings().getDeadTopic();
         return call.get().exceptionallyCompose(failure -> {
             var missing = SettingsMessages.namedTopics(change).stream()
@@ -112,32 +118,40 @@ final class SafeQueues {
                 return failedFuture(failure);
             }
             return CompletableFuture.allOf(missing.stream()
-                            .map(topic -> topic.equals(dead) ? createDeadTopic(topic) : createOwnTopic(topic))
+                            .map(topic -> topic.equals(dead)
+                                    ? createDeadTopic(topic, change.getValidateOnly())
+                                    : createOwnTopic(topic, change.getValidateOnly()))
                             .toArray(CompletableFuture[]::new))
-                    .thenCompose(_ -> call.get());
+                    .thenCompose(_ -> change.getValidateOnly() ? completedFuture(checked) : call.get());
         });
     }
 
     /// Without holds, only `retention.queue` keeps the unfinished jobs.
-    private CompletableFuture<?> createOwnTopic(String queue) {
-        var request = CreateTopicRequest.newBuilder().setName(queue);
+    private CompletableFuture<?> createOwnTopic(String queue, boolean validateOnly) {
+        var request = CreateTopicRequest.newBuilder().setName(queue).setValidateOnly(validateOnly);
         if (!Feature.QUEUE_HOLDS.isIn(topics.image().featureLevel())) {
             request.putConfigs(TopicConfigs.RETENTION_QUEUE, queue);
         }
         return admin.create(request);
     }
 
-    private CompletableFuture<?> createDeadTopic(String name) {
-        return admin.create(DeadTopics.creation(name)).exceptionallyCompose(failure -> {
-            var problem = QueueTopics.problem(failure);
-            boolean isDenied = problem.getCode() == Status.Code.PERMISSION_DENIED.value();
-            return ProblemException.failed(isDenied ? ofDeadTopic(problem) : problem);
-        });
+    private CompletableFuture<?> createDeadTopic(String name, boolean validateOnly) {
+        return admin.create(DeadTopics.creation(name).setValidateOnly(validateOnly))
+                .exceptionallyCompose(failure -> {
+                    var problem = QueueTopics.problem(failure);
+                    boolean isDenied = problem.getCode() == Status.Code.PERMISSION_DENIED.value();
+                    return ProblemException.failed(isDenied ? ofDeadTopic(problem) : problem);
+                });
     }
 
     /// Returns a warning if the letters still expire. The topic may be another team's, which the client may only write.
-    private CompletableFuture<List<String>> keepLetters(String deadTopic) {
-        if (topics.image().topic(deadTopic).filter(QueueTopics::mustKeepLetters).isEmpty()) {
+    private CompletableFuture<List<String>> keepLetters(AlterQueueRequest change) {
+        var deadTopic = change.getSettings().getDeadTopic();
+        if (change.getValidateOnly()
+                || topics.image()
+                        .topic(deadTopic)
+                        .filter(QueueTopics::mustKeepLetters)
+                        .isEmpty()) {
             return completedFuture(List.of());
         }
         return admin.alter(DeadTopics.keepingLetters(deadTopic))

@@ -28,7 +28,10 @@ import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.ExplainRequest;
+import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.Job;
+import io.weirlog.v1.JobOutcome;
 import io.weirlog.v1.JobPage;
 import io.weirlog.v1.JobReceipts;
 import io.weirlog.v1.JobState;
@@ -233,6 +236,16 @@ class QueueRightsTest {
             assertEquals(List.of(), queue.done(large));
             finishByWrite(queue, held);
             await(() -> owner.figures().getDone() == 2);
+
+            owner.settle(JobOutcome.JOB_OUTCOME_BURY, owner.take(1));
+            await(() -> owner.figures().getDeadLetters() == 1);
+            var findings = ExplainServiceGrpc.newBlockingStub(queue.channel())
+                    .explain(ExplainRequest.newBuilder().setQueue("mail").build())
+                    .toString();
+            assertTrue(findings.contains("kept in a topic that you may not see"), findings);
+            var kick = ControlQueueRequest.newBuilder().setQueue("mail");
+            kick.getKickJobBuilder().setTopic("dead");
+            assertEquals(DENIED, refusal(() -> queue.stub().controlQueue(kick.build())));
         }
     }
 

@@ -11,7 +11,7 @@ import {recordLink} from '../js/route.js';
 import {behindBy} from './lags.js';
 import {why} from '../js/findings.js';
 import {groupState, lagOf} from './groups.js';
-import {deleteGroup, seek} from './group-actions.js';
+import {deleteGroup, seek, skip} from './group-actions.js';
 
 const held = (topics = []) => topics.map(one => `${one.topic} ${ranges(one.partitions)}`).join('; ') || span({class: 'faint'}, 'nothing');
 
@@ -40,6 +40,10 @@ const offsetColumns = (group, names) => [
   {title: 'Lag', cell: one => one.lag_records === undefined ? '–' : count(one.lag_records), number: true},
   {title: 'Behind by', cell: one => behindBy(seconds(one.lag_age)), number: true},
   {title: 'Member', cell: one => names.get(one.member_id) ?? '', wide: true},
+  serves('GroupsService/SetOffsets') && group.may('READ') && {title: '', number: true, wide: true,
+    cell: ({topic, partition = 0, committed, log_start_offset: start, lag_records: lag}) => number(lag) > 0 && group.mayWithTopic('READ', topic)
+      && button({type: 'button', 'aria-label': `Skip the next record of ${topic}-${partition}`,
+        onClick: () => skip(group.group_id, topic, partition, Math.max(number(committed?.next_offset), number(start)))}, 'Skip')},
 ];
 
 class Group extends Component {

@@ -7,7 +7,7 @@ import {Live, nothing} from '../js/live.js';
 import {recordLink} from '../js/route.js';
 import {table} from '../js/table.js';
 import {brief} from '../js/value.js';
-import {drop, jobName, retryJob} from './queue-actions.js';
+import {drop, jobName, kickJob, retryJob, told} from './queue-actions.js';
 
 /** @typedef {import('./record.js').Found} Found */
 /** @typedef {import('./queue-actions.js').Position} Position */
@@ -26,12 +26,6 @@ const STATES = {unfinished: [], ready: ['READY'], leased: ['LEASED', 'PENDING'],
 /** @type {(listed: {position: Position, state: string, attempts?: number, worker?: string, retry_time?: string}) => Job} */
 const unfinished = ({position, state, attempts = 0, worker, retry_time: due}) => ({position, attempts,
   state: word(state, 'JOB_STATE_'), detail: due ? `until ${time(due, 'seconds')}` : worker && `by ${worker}`});
-
-/** @type {(record: Found, name: string) => string} */
-function told(record, name) {
-  const value = record.headers.find(one => one.key === 'weirlog.dead.' + name)?.value;
-  return typeof value === 'string' ? value : '';
-}
 
 /** @type {(topic: string, record: Found) => Job} */
 const dead = (topic, record) => ({position: {topic, partition: record.partition, offset: record.offset}, state: 'dead', record,
@@ -118,10 +112,11 @@ export class Jobs extends Component {
   }
 
   /** @param {Job} job */
-  actions = ({position, state}) => state !== 'dead' && this.props.reads(position.topic) && [
+  actions = ({position, state}) => this.props.reads(position.topic) && (state === 'dead'
+    ? button({type: 'button', 'aria-label': `Kick ${jobName(position)}`, onClick: () => kickJob(this.props.name, position)}, 'Kick') : [
     state === 'waiting' && [button({type: 'button', 'aria-label': `Retry ${jobName(position)}`,
       onClick: () => retryJob(this.props.name, position)}, 'Retry'), ' '],
-    button({type: 'button', 'aria-label': `Drop ${jobName(position)}`, onClick: () => drop(this.props.name, position)}, 'Drop')];
+    button({type: 'button', 'aria-label': `Drop ${jobName(position)}`, onClick: () => drop(this.props.name, position)}, 'Drop')]);
 
   /** @param {Job[]} jobs */
   table(jobs) {
@@ -129,11 +124,12 @@ export class Jobs extends Component {
     return table({label: 'Jobs', rows: jobs, key: job => jobName(job.position), columns: [
       {title: 'Job', class: 'key', cell: ({position: at}) => this.reads(at.topic)
         ? a({href: recordLink(at.topic, at.partition ?? 0, at.offset ?? 0)}, jobName(at)) : jobName(at)},
-      {title: 'State', class: 'state', cell: job => [job.state, ' ', span({class: 'faint', title: job.detail}, job.detail)]},
+      {title: 'State', class: jobs[0].state === 'dead' ? 'reason' : 'state',
+        cell: job => [job.state, ' ', span({class: 'faint', title: job.detail}, job.detail)]},
       {title: 'Attempts', number: true, wide: true, cell: job => job.attempts},
       previews && {title: 'Key', class: 'cut key', wide: true, cell: ({record}) => record && brief(record.decoded_key?.json ?? record.key)},
       previews && {title: 'Value', class: 'cut', cell: value},
-      this.props.controls && serves('QueueService/ControlQueue') && jobs[0].state !== 'dead' && {title: '', number: true, cell: this.actions},
+      this.props.controls && serves('QueueService/ControlQueue') && {title: '', number: true, cell: this.actions},
     ]});
   }
 

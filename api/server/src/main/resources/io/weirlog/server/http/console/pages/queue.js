@@ -1,7 +1,7 @@
 // One queue: its jobs by state, its workers and its partitions.
 // @ts-nocheck
 import {Component, a, button, div, h, h1, h2, header, link, p, section, span} from '../js/dom.js';
-import {serves} from '../js/api.js';
+import {serves, servesAppends} from '../js/api.js';
 import {count, duration, number, plural, seconds} from '../js/format.js';
 import {Live, perhapsMore} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
@@ -12,6 +12,7 @@ import {figure} from './cluster.js';
 import {Jobs} from './jobs.js';
 import {deleteQueue, describe, kick, pause, resume, retry} from './queue-actions.js';
 import {jobs, oldest} from './queues.js';
+import {writeRecord} from './write-record.js';
 
 /** The most that the broker reports. */
 const WORKERS_MAX = 100;
@@ -34,7 +35,7 @@ const figures = ({figures: all = {}, idle_workers: idle}, settings, readsLetters
   figure('Done', count(all.done), 'in all'),
   settings.dead_topic
     ? figure('Dead letters', count(all.dead_letters), readsLetters && a({href: link('topics', settings.dead_topic)}, 'Read them'))
-    : figure('Dead', count(all.dead), 'not kept'));
+    : figure('Dead', count(all.dead), settings.dead_topic === undefined ? 'kept in a topic that you may not see' : 'not kept'));
 
 const totalsLine = (all = {}) => {
   const reasons = Object.entries(all.gone_by ?? {}).filter(([, gone]) => number(gone) > 0)
@@ -69,22 +70,26 @@ class Queue extends Component {
     const [found, may] = await Promise.all([describe(name), rightsTo('GROUP', [name])]);
     const topics = [found.settings.dead_topic, ...(found.summary.topics ?? []).map(one => one.topic)].filter(Boolean);
     const mayTopic = await rightsTo('TOPIC', topics);
-    return {...found, may, topics, reads: topic => Boolean(topic) && mayTopic('READ', topic)};
+    const targets = (found.summary.topics ?? []).map(one => one.topic).filter(topic => servesAppends() && mayTopic('WRITE', topic));
+    return {...found, may, topics, targets, reads: topic => Boolean(topic) && mayTopic('READ', topic)};
   };
 
   action = (method, title, open) => serves(`QueueService/${method}`)
     && button({type: 'button', onClick: () => open(this.props.name)}, title);
 
-  show = ({summary, settings, partitions = [], workers = [], may, topics, reads}) => {
+  show = ({summary, settings, partitions = [], workers = [], may, topics, targets, reads}) => {
     const readsLetters = reads(settings.dead_topic);
     const {ready, leased, oldest_age: age} = summary.figures ?? {};
     const read = partitions.filter(one => !one.of_dead_topic || number(one.figures?.ready) + number(one.open_jobs) > 0);
     return div(
       summary.paused && p({class: 'notice warn'}, 'Paused: workers get no jobs.'),
-      may('READ') && div({class: 'actions'},
-        summary.paused ? this.action('ControlQueue', 'Resume', resume) : this.action('ControlQueue', 'Pause', pause),
-        this.action('ControlQueue', 'Retry now', retry),
-        readsLetters && this.action('KickQueue', 'Kick dead jobs', kick)),
+      div({class: 'actions'},
+        ...targets.map(topic => button({type: 'button', onClick: () => writeRecord(topic)},
+          summary.topics.length > 1 ? `Put a job into ${topic}` : 'Put a job')),
+        may('READ') && [
+          summary.paused ? this.action('ControlQueue', 'Resume', resume) : this.action('ControlQueue', 'Pause', pause),
+          this.action('ControlQueue', 'Retry now', retry),
+          readsLetters && this.action('KickQueue', 'Kick dead jobs', kick)]),
       settingsLine(settings),
       figures(summary, settings, readsLetters),
       totalsLine(summary.figures),

@@ -1,11 +1,12 @@
 // One record in a list, closed or opened. Copies and downloads use the broker's answer, so masked fields stay masked.
 import {a, button, dd, details, div, dl, dt, p, span, summary, td, tr} from '../js/dom.js';
-import {servesAppends, servesSchemas} from '../js/api.js';
+import {serves, servesAppends, servesSchemas} from '../js/api.js';
 import {copyButton, download} from '../js/copy.js';
 import {count, time} from '../js/format.js';
 import {may} from '../js/rights.js';
 import {recordLink} from '../js/route.js';
 import {brief, whole} from '../js/value.js';
+import {kickJob, told} from './queue-actions.js';
 import {writeRecord} from './write-record.js';
 
 /** @typedef {string | {base64: string} | null} Bytes */
@@ -75,6 +76,7 @@ function content(bytes, decoded) {
 export function opened(topic, record, written) {
   const {key, value, headers, partition, offset, decoded_key: decodedKey, decoded_value: decoded} = record;
   const json = decoded?.json;
+  const queue = told(record, 'queue');
   return tr({key: id(record) + '+', class: 'opened'}, td({colSpan: 5},
     div({class: 'actions'},
       json && copyButton('Copy as JSON', () => json),
@@ -82,8 +84,11 @@ export function opened(topic, record, written) {
         && (typeof value === 'string' ? copyButton('Copy the value', () => value) : value && copyButton('Copy as base64', () => value.base64)),
       copyButton('Copy a link', () => new URL(recordLink(topic, partition, offset), location.href).href),
       button({type: 'button', onClick: () => download(`${topic}-${id(record)}.jsonl`, line(record))}, 'Download'),
-      servesAppends() && may('WRITE', 'TOPIC')
-        && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
+      // A copy of a dead letter would be a second dead job.
+      queue ? serves('QueueService/ControlQueue') && may('READ', 'GROUP')
+        && button({type: 'button', onClick: () => kickJob(queue, {topic, partition, offset})}, 'Send again')
+        : servesAppends() && may('WRITE', 'TOPIC')
+          && button({type: 'button', onClick: () => writeRecord(topic, written, record)}, 'Send again')),
     dl({class: 'record'},
       dt('Key'), dd(content(key, decodedKey)),
       dt('Value'), dd(content(value, decoded)),

@@ -6,9 +6,11 @@ import {decoding, search, servesSchemas} from '../js/api.js';
 import {count, fromField, plural, timeTitle, toField} from '../js/format.js';
 import {nothing, problem} from '../js/live.js';
 import {AS_TYPED} from '../js/table.js';
+import {offers} from '../js/rights.js';
 import {recordLink, searchLink} from '../js/route.js';
 import {mayPass, pause, positions} from './cursor.js';
 import {Download} from './download.js';
+import {skip} from './group-actions.js';
 import {id, oldestFirst, opened, recordSize, row} from './record.js';
 import {writeRecord} from './write-record.js';
 
@@ -246,7 +248,9 @@ export class Records extends Component {
     const missing = String(first.offset) !== offset;
     return {first: id(first), note: (group || missing) && div({class: 'notice'},
       group && ['The position of group ', a({href: link('groups', group)}, group), `: offset ${count(offset)} of partition ${partitions}. `],
-      missing && `Offset ${count(offset)} holds no record now. The next one is opened.`)};
+      missing && `Offset ${count(offset)} holds no record now. The next one is opened. `,
+      group && offers('GroupsService/SetOffsets', 'READ', 'GROUP')
+        && button({type: 'button', onClick: () => skip(group, this.props.topic.name, first.partition, first.offset)}, 'Skip this record'))};
   }
 
   text = (name, title, more) => label(span(title), input({value: this.state[name], ...AS_TYPED, ...more,
