@@ -112,10 +112,12 @@ final class Kicks {
     /// Notes the end of a partition of the dead topic.
     void follow(Source source, long end) {
         long counted = lastCount.flatMap(count -> count.reached(source)).orElse(0L);
-        isOutdated |= end > Math.max(counted, LetterScan.firstUnkicked(source))
-                || lastCount
-                        .filter(count -> count.found() != queue.meta().letters())
-                        .isPresent();
+        isOutdated |= end > Math.max(counted, LetterScan.firstUnkicked(source));
+    }
+
+    /// Notes a new letter, which the latest count may have seen already.
+    void died() {
+        isOutdated = true;
     }
 
     /// Stores whether the letters that the next complete scan misses were deleted.

@@ -111,6 +111,7 @@ final class Letters {
         queue.settling().finish(open, redriven ? Totals.Kind.SKIPPED : Totals.Kind.DEAD, changes);
         if (!redriven && queue.settings().deadTopic().isPresent()) {
             store(queue.meta().letters() + open.count(), queue.meta().kicks(), changes);
+            queue.kicks().died();
         }
     }
 
