@@ -44,7 +44,13 @@ import java.util.stream.Stream;
 /// That call, and each read of a planner, passes the same rights, audit trail and gates as the client's own calls.
 public final class PlanApi {
     static final Map<Class<?>, Planner<?, ?>> PLANNERS = Stream.of(
-                    TopicPlans.ALL, GroupPlans.ALL, QueuePlans.ALL, JobPlans.ALL, AccessPlans.ALL, ClusterPlans.ALL, RecordPlans.ALL)
+                    TopicPlans.ALL,
+                    GroupPlans.ALL,
+                    QueuePlans.ALL,
+                    JobPlans.ALL,
+                    AccessPlans.ALL,
+                    ClusterPlans.ALL,
+                    RecordPlans.ALL)
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableMap(
                     planner -> Changes.prototype(planner.method()).getClass(), Function.identity()));
