@@ -100,7 +100,7 @@ await browse(address, async (page, complaints) => {
 
   await go('queues/pay-more', 'pay-more');
   await press('Put a job');
-  await act({Value: 'by hand'}, /get this record/, 'Write it', /Written to/, 'put-a-job');
+  await act({Value: 'by hand'}, /All readers of pay-more/, 'Write it', /Written to/, 'put-a-job');
   await row(/ready 0 null by hand/).waitFor();
 
   // One field changes one setting, and the plan refuses what the creation would.
