@@ -1,16 +1,18 @@
 // The settings of the cluster, and those of one node.
-import {Component, a, button, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
+import {Component, a, button, code, div, h, h1, header, link, nav, p, span} from '../js/dom.js';
 import {rpc} from '../js/api.js';
 import {act, choice, field} from '../js/action.js';
-import {duration, word} from '../js/format.js';
+import {duration, inUnits, word} from '../js/format.js';
 import {Live} from '../js/live.js';
 import {offers} from '../js/rights.js';
 import {table} from '../js/table.js';
-import {withUnit} from './effects.js';
 
 /** @typedef {{value?: string, source: string, expire_time?: string}} Value */
 /** @typedef {{key: string, values?: Value[], scope: string, hidden?: boolean, description: string, allowed_values?: string}} Setting */
 /** @typedef {{settings?: Setting[], stored?: {node_id?: number, key: string}[], node_ids?: number[]}} Described */
+
+/** @type {(key: string, value: string) => unknown} */
+export const withUnit = (key, value) => [code(value), inUnits({key, value}) && ` (${inUnits({key, value})})`];
 
 const DURATIONS = [['', 'until it is changed'], ['600s', 'for 10 minutes'], ['3600s', 'for an hour'], ['86400s', 'for a day']];
 

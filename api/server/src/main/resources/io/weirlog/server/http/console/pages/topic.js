@@ -10,10 +10,10 @@ import {Live} from '../js/live.js';
 import {offers, rightsTo} from '../js/rights.js';
 import {finder, pager, table} from '../js/table.js';
 import {addPartitions, alterConfig, deleteTopic} from './topic-actions.js';
-import {measureTopic, withUnit} from './effects.js';
 import {restoreLeaders, spread} from './leaders.js';
 import {consumers} from './lags.js';
 import {Records} from './records.js';
+import {withUnit} from './settings.js';
 import {troubles} from './topics.js';
 import {writeRecord} from './write-record.js';
 
@@ -24,7 +24,11 @@ const TABS = {records: 'Records', consumers: 'Consumers', traffic: 'Traffic', pa
 /** The broker refuses to write, grow or delete its own topics for a client. */
 const isInternal = ({name}) => /^__(offsets|transactions|queues|delayed|schemas)$/.test(name);
 
-const measure = name => async () => await measureTopic(name) ?? {};
+/** An exact match of the name comes first, so a page of one topic suffices. */
+const measure = name => async () => {
+  const {topics: [first] = [], silent_brokers: silent} = await rpc('AdminService/MeasureTopics', {name_contains: name, page_size: 1});
+  return first?.topic === name ? {...first, silent: Boolean(silent)} : {};
+};
 
 const figures = measured => div({class: 'summary'},
   !measured.leaderless_partitions
