@@ -9,11 +9,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.metadata.MetadataImage;
+import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
+import io.weirlog.server.grpc.Rpc;
 import io.weirlog.server.grpc.RpcTable;
 import io.weirlog.server.grpc.admin.MetadataRequests;
+import io.weirlog.server.request.ProblemException;
+import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.Plan;
 import io.weirlog.v1.PlanPart;
@@ -108,6 +113,14 @@ final class Draft<R extends Message> {
     }
 
     <Q, T> List<T> stream(MethodDescriptor<Q, T> called, Q with) {
+        // The client's call was charged only as a request.
+        var key = QuotaKey.BYTES_WRITTEN_PER_SECOND;
+        if (RpcTable.row(called).orElseThrow().quotas().contains(key)) {
+            var wait = RequestOrigin.current().admit(key, Rpc.message(with).getSerializedSize());
+            if (!wait.isZero()) {
+                throw new ProblemException(ServerProblems.quotaExceeded(key, wait));
+            }
+        }
         return reach.calls.call(called, reach.headers, with);
     }
 
