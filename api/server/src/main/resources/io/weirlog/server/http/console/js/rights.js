@@ -59,16 +59,3 @@ export async function rightsTo(type, names) {
   }
   return (operation, name = names[0]) => allows(known.get(name), operation);
 }
-
-/**
- * Fails a plan whose call has no dry run, if the broker would deny that call.
- *
- * @param {string} operation
- * @param {Type} type
- * @param {string} name
- */
-export async function demand(operation, type, name) {
-  if (!(await rightsTo(type, [name]))(operation)) {
-    throw new Error(`You have no right to ${operation} ${type.toLowerCase()} ${name}.`);
-  }
-}
