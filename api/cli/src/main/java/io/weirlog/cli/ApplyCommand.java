@@ -70,11 +70,14 @@ final class ApplyCommand extends ClientCommand {
             return export();
         }
         var declaration = new Declaration(files, streams().in(), sections());
+        if (declaration.isEmpty() && declaration.faults().isEmpty()) {
+            streams().report("warning: the file declares nothing");
+        }
         if (offline || !declaration.faults().isEmpty()) {
             return report(declaration.faults());
         }
         try (var client = bootstrap.client()) {
-            var target = Target.of(client, standby, check, text -> streams().report("warning: " + text));
+            var target = Target.of(client, standby, check, streams());
             if (target.isStandby()) {
                 streams().report("notice: this cluster is no primary, so only users with per-site: true apply here");
             }

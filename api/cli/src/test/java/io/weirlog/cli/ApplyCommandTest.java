@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
@@ -237,6 +238,7 @@ class ApplyCommandTest {
                 "topics: {a: {partitions: [1]}} | 1: topics.a.partitions: must be a single value",
                 "topics: {a: {config: {mirror: x}}} | only Weirlog's tools set",
                 "topics: &a {a: *a}            | 1: topics.a.a: is an unknown key",
+                "topics:\\n  a:\\n    partitions:\u00a06\\n    config: {} | 3: has the character U+00A0",
                 "users: {a: {deny: yes}}       | 1: users.a.deny: must be true or false"
             })
     void aMistakeNamesItsCause(String text, String cause) throws Exception {
@@ -346,6 +348,13 @@ class ApplyCommandTest {
                 """);
         run(node, old, "apply " + file).succeeded();
         run(node, next, "apply --check " + file).succeeded();
+        for (var lockout : List.of("roles: {deployers: {}}", "users: {deploy: {}}")) {
+            assertEquals(
+                    1,
+                    faults(run(node, next, "apply " + write("cluster.yaml", lockout)))
+                            .size());
+        }
+        run(node, next, "apply --check " + file).succeeded();
     }
 
     @Test
@@ -382,6 +391,64 @@ class ApplyCommandTest {
                 run(node, auditor, "apply --check " + file).lines());
         assertEquals(1, faults(run(node, auditor, "apply " + file)).size());
         run(node, team, "apply " + file).succeeded();
+    }
+
+    @Test
+    void completionKnowsTheNamesOfTheCluster() throws Exception {
+        applied("topics: {tab-a: {}, tab-b: {}}\nqueues: {'tab $(q)': {topic: tab-a, dead-topic: ''}}");
+        run("group seek tab-group --topic tab-a --to earliest --yes").succeeded();
+        var start = "weirlog -b " + node.clientAddress() + " --token " + NodeSetup.ADMIN_TOKEN + " ";
+        Map.of(
+                        "topic describe tab", "tab-a\ntab-b\n",
+                        "consume tab-a tab-b", "tab-b\n",
+                        "group seek x --topic=tab-a", "tab-a\n",
+                        "consume x -g tab", "tab-group\n",
+                        "explain group tab", "tab-group\n",
+                        "queue work tab", "tab $(q)\n",
+                        "queue work 'tab", "",
+                        "topic create tab", "",
+                        "user delete tab", "",
+                        "topic describe --token-file missing tab", "")
+                .forEach((line, names) ->
+                        assertEquals(new Console(0, names, ""), Console.run("--complete-name", start + line), line));
+
+        // The function stands in for the command, so that no second JVM starts.
+        var script = write("complete.sh", Console.run("completion").out() + """
+                compopt() { :; } # It works only at a prompt.
+                weirlog() { printf '%s\\n' "$2" 'a $(exit) *'; }
+                COMP_LINE='weirlog queue work a' COMP_POINT=20 COMP_WORDS=(weirlog queue work a) COMP_CWORD=3
+                _complete_weirlog_names
+                printf '%s\\n' "${COMPREPLY[@]}"
+                """);
+        var bash = new ProcessBuilder("bash", script.toString())
+                .redirectErrorStream(true)
+                .start();
+        assertEquals(
+                List.of("weirlog\\ queue\\ work\\ a", "a\\ \\$\\(exit\\)\\ \\*"),
+                bash.inputReader(StandardCharsets.UTF_8).lines().toList());
+    }
+
+    @Test
+    void aSiteRevokesOnlyItsOwnTokensOfAUserPerSite() throws Exception {
+        token("canary.token");
+        applied("users: {canary: {per-site: true, token-files: canary.token}}");
+        var copied = Console.run(
+                        "token",
+                        "create",
+                        "canary",
+                        "--description",
+                        "weirlog apply in another-site",
+                        "-b",
+                        node.clientAddress(),
+                        "--token",
+                        NodeSetup.ADMIN_TOKEN)
+                .succeeded()
+                .out()
+                .strip();
+        assertEquals(1, applied("users: {canary: {per-site: true}}").size());
+        run(node, copied, "user whoami").succeeded();
+        assertEquals(1, applied("users: {canary: {}}").size());
+        assertEquals(1, run(node, copied, "user whoami").code());
     }
 
     @Test

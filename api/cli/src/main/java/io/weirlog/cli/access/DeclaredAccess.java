@@ -9,9 +9,12 @@ import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.OfflineChecks;
+import io.weirlog.v1.CreateRoleRequest;
+import io.weirlog.v1.RevokeRoleRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,6 +51,7 @@ public final class DeclaredAccess {
             return comparison -> {
                 var client = comparison.client();
                 if (!state(client).roles().contains(name)) {
+                    comparison.plan(CreateRoleRequest.newBuilder().setName(name).build());
                     comparison.add(
                             Step.ROLES,
                             List.of("create"),
@@ -91,6 +95,7 @@ public final class DeclaredAccess {
                 var present = state(comparison.client());
                 grant(name, roles, present, comparison);
                 rules.compare(present, comparison);
+                revoke(name, roles.keySet(), present, comparison);
                 quotas.compareUser(name, quota.orElse(QuotaLimits.NONE), comparison);
                 logins.compare(own, present, comparison);
             };
@@ -110,12 +115,25 @@ public final class DeclaredAccess {
                             Step.GRANT_ROLES, List.of("grant the role " + role), () -> roles.grant(role, user, false));
                 }
             });
-            present.stream()
-                    .filter(role -> !wanted.containsKey(role))
-                    .forEach(role -> comparison.add(
+        }
+
+        private static void revoke(String user, Set<String> wanted, AccessState state, Comparison comparison) {
+            var roles = comparison.client().admin().access().roles();
+            boolean gains = comparison.has(Step.GRANT_ROLES) || comparison.has(Step.ADD_RULES);
+            for (var role : state.grants().getOrDefault(user, List.of())) {
+                if (!wanted.contains(role)) {
+                    if (!gains) {
+                        comparison.plan(RevokeRoleRequest.newBuilder()
+                                .setRole(role)
+                                .setUser(user)
+                                .build());
+                    }
+                    comparison.add(
                             Step.REVOKE_ROLES,
                             List.of("revoke the role " + role),
-                            () -> roles.revoke(role, user, false)));
+                            () -> roles.revoke(role, user, false));
+                }
+            }
         }
 
         @Override

@@ -9,6 +9,10 @@ import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.server.config.OfflineChecks;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
+import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AlterRulesRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// All rules of a user or a role in a file. Their keys are the options of `acl add`.
 record DeclaredRules(Holder holder, Set<AccessRule> rules) {
@@ -69,6 +74,15 @@ record DeclaredRules(Holder holder, Set<AccessRule> rules) {
         var present = new LinkedHashSet<>(state.rules().getOrDefault(holder, List.of()));
         var added = without(rules, present);
         var removed = without(present, rules).reversed();
+        var planned = AlterRulesRequest.newBuilder();
+        // A new role may make up for the caller's own rules, which the broker's plan could not know.
+        Stream.concat(added.stream(), comparison.has(Step.GRANT_ROLES) ? Stream.empty() : removed.stream())
+                .limit(AclChange.RULES_PER_REQUEST)
+                .forEach(rule ->
+                        describe(rule, rules.contains(rule) ? planned.addAddBuilder() : planned.addRemoveBuilder()));
+        if (planned.getAddCount() + planned.getRemoveCount() > 0 && !comparison.has(Step.ROLES)) {
+            comparison.plan(planned.build());
+        }
         comparison.add(
                 Step.ADD_RULES,
                 added.stream().map(rule -> "add the rule that " + rule).toList(),
@@ -79,6 +93,19 @@ record DeclaredRules(Holder holder, Set<AccessRule> rules) {
                 removed.stream().map(rule -> "remove the rule that " + rule).toList(),
                 () -> Lists.partition(removed, AclChange.RULES_PER_REQUEST)
                         .forEach(some -> access.alterRules(some, List.of(), false)));
+    }
+
+    private static void describe(AccessRule rule, AclRule.Builder message) {
+        message.setResourceType(AclResourceType.valueOf(
+                        "ACL_RESOURCE_TYPE_" + rule.type().name()))
+                .setResource(rule.resource())
+                .setPrefix(rule.prefix())
+                .setPrincipal(rule.principal())
+                .setRole(rule.role())
+                .setHost(rule.host())
+                .setOperation(
+                        AclOperation.valueOf("ACL_OPERATION_" + rule.operation().name()))
+                .setDeny(!rule.allow());
     }
 
     private static List<AccessRule> without(Set<AccessRule> rules, Set<AccessRule> others) {

@@ -1,8 +1,10 @@
 package io.weirlog.cli.declare;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
+import io.weirlog.v1.PlanTone;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +23,7 @@ public record Comparison(Declaration declaration, Target target, String subject,
     }
 
     public void warn(String text) {
-        target.warnings().accept(subject + ": " + text);
+        target.plans().streams().report("warning: " + subject + ": " + text);
     }
 
     /// Does nothing if there is no difference.
@@ -31,12 +33,31 @@ public record Comparison(Declaration declaration, Target target, String subject,
         }
     }
 
+    /// Returns whether the thing already has a change in that step.
+    public boolean has(Change.Step step) {
+        return changes.stream().anyMatch(change -> change.step() == step);
+    }
+
     /// Runs a call that asks whether the cluster would accept a change. Such a call needs the rights of the change.
     public void validate(Runnable call) {
         try {
             call.run();
         } catch (WeirlogException e) {
             if (!target.onlyLooks() || e.code() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
+    }
+
+    /// Lets the broker plan a change, which fails as the change would, and passes on the plan's losses. The change must
+    /// not depend on another one of the file.
+    public void plan(Message request) {
+        try {
+            validate(() -> target.plans().plan(request).getPartsList().stream()
+                    .filter(part -> part.getTone() == PlanTone.PLAN_TONE_LOSS)
+                    .forEach(part -> warn(part.getText())));
+        } catch (WeirlogException e) {
+            if (e.code() != Status.Code.UNIMPLEMENTED) {
                 throw e;
             }
         }

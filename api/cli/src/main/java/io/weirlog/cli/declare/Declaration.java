@@ -74,6 +74,10 @@ public final class Declaration {
         return files.stream().flatMap(DeclarationFile::faults).toList();
     }
 
+    public boolean isEmpty() {
+        return names.isEmpty();
+    }
+
     Set<String> names(String section) {
         return names.getOrDefault(section, Map.of()).keySet();
     }

@@ -2,6 +2,7 @@ package io.weirlog.cli.declare;
 
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.server.config.Units;
+import io.weirlog.server.input.Lookalikes;
 import io.weirlog.server.input.MalformedInput;
 import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -42,14 +44,16 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
         options.setCodePointLimit(BYTES_MAX);
         options.setMaxAliasesForCollections(ALIASES_MAX);
         options.setMergeOnCompose(true);
+        var text = "";
         var documents = new ArrayList<Entry>();
         try (var input = isStandardInput() ? standardInput : Files.newInputStream(path)) {
             var bytes = input.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it is larger than " + Units.showBytes(BYTES_MAX));
             }
+            text = TextFiles.text(bytes);
             new Yaml(options)
-                    .composeAll(new StringReader(TextFiles.text(bytes)))
+                    .composeAll(new StringReader(text))
                     .forEach(root -> documents.add(new Entry(this, null, "", root, root)));
         } catch (MalformedInput malformed) {
             fault(malformed.line(), malformed.problem() + ": save it as UTF-8");
@@ -59,6 +63,12 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
                     ? "; quote a value that begins with *"
                     : "";
             fault(mark == null ? 1 : mark.getLine() + 1, "not YAML: " + malformed.getProblem() + hint);
+            // The parser takes such a character for a letter, and stumbles only later.
+            var lines = text.lines().toList();
+            for (int index = 0; index < lines.size(); index++) {
+                int line = index + 1;
+                lookalike(lines.get(index).replaceFirst("(^|\\s)#.*", "")).ifPresent(cause -> fault(line, cause));
+            }
         } catch (IOException unreadable) {
             fault(1, "cannot be read: " + ErrorLines.describe(unreadable));
         } catch (YAMLException malformed) {
@@ -66,6 +76,15 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
         }
         documents.removeIf(Entry::isNull);
         return documents;
+    }
+
+    /// Names the first character that a word processor has put in place of a space or a quote.
+    static Optional<String> lookalike(String text) {
+        return text.chars()
+                .mapToObj(one -> (char) one)
+                .filter(Lookalikes::contains)
+                .map(one -> "has " + Lookalikes.name(one) + ": " + Lookalikes.remedy(one))
+                .findFirst();
     }
 
     /// Thread-safe.

@@ -4,7 +4,6 @@ import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.Converters;
 import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.common.Spelling;
-import io.weirlog.server.input.Lookalikes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,11 +103,7 @@ public final class Entry {
             throw new IllegalArgumentException(isNull() ? "has no value" : "must be a single value");
         }
         // A rule would take a word processor's quotes as part of a name, and match nothing.
-        refuse(scalar.getValue()
-                .chars()
-                .filter(one -> scalar.isPlain() && Lookalikes.contains((char) one))
-                .mapToObj(one -> "has " + Lookalikes.name((char) one) + ": " + Lookalikes.remedy((char) one))
-                .findFirst());
+        refuse(DeclarationFile.lookalike(scalar.isPlain() ? scalar.getValue() : ""));
         return scalar.getValue();
     }
 

@@ -1,5 +1,7 @@
 package io.weirlog.cli.declare;
 
+import io.weirlog.cli.support.Plans;
+import io.weirlog.cli.support.Streams;
 import io.weirlog.client.TopicListing;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -8,7 +10,6 @@ import io.weirlog.v1.DescribeClusterRequest;
 import io.weirlog.v1.ListTopicsRequest;
 import io.weirlog.v1.SiteRole;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// The cluster with which a declaration is compared.
@@ -21,9 +22,9 @@ public record Target(
         String identity,
         boolean isStandby,
         boolean onlyLooks,
-        Consumer<String> warnings) {
+        Plans plans) {
     /// @param willBeStandby whether a cluster that was never paired counts as a standby
-    public static Target of(WeirlogClient client, boolean willBeStandby, boolean onlyLooks, Consumer<String> warnings) {
+    public static Target of(WeirlogClient client, boolean willBeStandby, boolean onlyLooks, Streams streams) {
         // The broker first catches up, or a run right after another one could see the old state.
         var newest = ListTopicsRequest.newBuilder().setNewest(true).setPageSize(1);
         client.calls().call(AdminServiceGrpc.getListTopicsMethod(), newest.build());
@@ -37,6 +38,6 @@ public record Target(
                 site.getRole() != SiteRole.SITE_ROLE_UNSPECIFIED
                         || (willBeStandby && site.getPair().isEmpty()),
                 onlyLooks,
-                warnings);
+                new Plans(client.calls(), streams));
     }
 }

@@ -12,6 +12,7 @@ import io.weirlog.server.config.OfflineChecks;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.queue.routing.SettingsMessages;
 import io.weirlog.v1.AlterQueueRequest;
+import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.ErrorReason;
@@ -64,9 +65,18 @@ public final class DeclaredQueues implements Section {
                 .forEach(topic -> entry.at(TOPIC).fault("there is no topic " + topic + ": declare it under topics"));
         var wanted = values(request.getSetTopicsList(), request.getSettings());
         var present = describe(comparison.client(), name);
+        boolean hasTopics =
+                comparison.target().topics().keySet().containsAll(flags.topics().keySet());
         if (present.isEmpty()) {
             if (flags.topics().isEmpty()) {
                 Entry.refuse(OfflineChecks.topic(name));
+            }
+            if (hasTopics) {
+                comparison.plan(CreateQueueRequest.newBuilder()
+                        .setQueue(name)
+                        .addAllTopics(request.getSetTopicsList())
+                        .setSettings(request.getSettings())
+                        .build());
             }
             comparison.add(
                     Step.QUEUES,
@@ -79,6 +89,9 @@ public final class DeclaredQueues implements Section {
                 .filter(topic -> flags.topics().containsKey(topic.getTopic()))
                 .toList();
         var differences = Comparison.differences(values(listed, explicit(present.get())), wanted);
+        if (hasTopics && !differences.isEmpty()) {
+            comparison.plan(request);
+        }
         comparison.add(
                 Step.QUEUES,
                 differences,
