@@ -72,6 +72,25 @@ archive:
 # Those that tell nodes apart, and ports, are set by the chart. `weirlog server --help` names them all.
 config: {}
 
+# Topics, queues, schemas, roles, users and quotas, as in a file for `weirlog apply`: see
+# docs/guides/kubernetes.md#topics-and-users. A user has token-secrets and password-secret in the place of files.
+#   topics:
+#     orders: {partitions: 6}
+#   users:
+#     shop: {write: [orders], token-secrets: [shop-token]}
+declare: {}
+
+# The jobs that apply `declare`, and the logins of the canary and the mirror, at each installation and upgrade.
+apply:
+  # false, like any pod in maintenance.pods, leaves the cluster as it is.
+  enabled: true
+  # With mirror.from: true in the site that begins as the standby, and false in the other. A switch needs no change.
+  standby: null
+  # The schedule of a CronJob that fails if the cluster differs from the declaration, such as "0 * * * *".
+  checkSchedule: ""
+  # The limit for each job, including the wait for the brokers.
+  timeoutSeconds: 1800
+
 # More options for the node's JVM; commands in the pod do not get them. The heap is a quarter of the memory limit unless
 # -Xmx or -XX:MaxRAMPercentage says otherwise.
 javaOpts: ""
@@ -267,7 +286,7 @@ networkPolicy:
   enabled: null
   # Who may use the ports for clients and the schema registry: peers of a NetworkPolicy. An empty list lets everybody.
   clients: []
-  # Who may read metrics; likewise.
+  # Who may use the HTTP port, such as Prometheus and KEDA; likewise.
   monitoring: []
 
 # TLS on the ports for clients, nodes and Raft. Nodes read a renewed secret without a restart.
@@ -312,6 +331,8 @@ auth:
   # ServiceMonitor yourself.
   existingSecret: ""
   existingMetricsSecret: ""
+  # Lets pods log in with their service account. It is the issuer in `kubectl get --raw /.well-known/openid-configuration`.
+  serviceAccountIssuer: ""
 
 metrics:
   # With tls.http, the metrics token also reads /metrics without TLS. This is for scrapers of your own.
@@ -342,7 +363,7 @@ metrics:
 # It has the machines and the labels of `hooks`.
 canary:
   enabled: false
-  # With auth.enabled: a secret with the canary's own token under the key `token`.
+  # Replaces the login that the chart declares: a secret with the token of your own user under the key `token`.
   existingSecret: ""
   # With tls.clientAuth=required: a secret with tls.crt and tls.key of a client, never those of the nodes.
   clientCertificateSecret: ""
@@ -357,7 +378,10 @@ canary:
 mirror:
   # The other cluster's address, as HOST:PORT. Without it there is no mirror.
   from: ""
-  # A secret with the mirror's token for this cluster under the key `token`, if auth.enabled is set, and with the other
+  # A secret with a random token that both sites share under the key `token`, and the other site's authority under
+  # `ca.crt`. The chart declares the mirror's logins, and each site lets the other one read with that token.
+  sharedSecret: ""
+  # Instead, for logins of your own: a secret with the token for this cluster under the key `token`, and with the other
   # cluster's token and authority under `from-token` and `from-ca.crt`.
   existingSecret: ""
   # Whether the other cluster takes a token, and whether it uses TLS.

@@ -45,7 +45,8 @@ done
 if [ "$ACTION" = rollback ]; then
     [ "$(live volumes "$NEXT_VOLUMES")" = "$NEXT_VOLUMES" ] ||
         refuse "that revision has other volumes, which Kubernetes cannot change: set the other values with helm upgrade"
-    [ "${LIVE_ADMIN_TOKEN:-} ${LIVE_METRICS_TOKEN:-}" = "${NEXT_ADMIN_TOKEN:-} ${NEXT_METRICS_TOKEN:-}" ] ||
+    [ "${LIVE_ADMIN_TOKEN:-} ${LIVE_METRICS_TOKEN:-} ${LIVE_CANARY_TOKEN:-} ${LIVE_MIRROR_TOKEN:-}" = \
+        "${NEXT_ADMIN_TOKEN:-} ${NEXT_METRICS_TOKEN:-} ${NEXT_CANARY_TOKEN:-} ${NEXT_MIRROR_TOKEN:-}" ] ||
         refuse "that revision would bring back a replaced token: set its values with helm upgrade"
     [ -z "$NEXT_HELD" ] || [ "$NEXT_HELD" = "$(live held)" ] ||
         refuse "that revision would hold $NEXT_HELD for maintenance again: choose another revision"
@@ -68,6 +69,15 @@ choose_tls "$(live tls "$NEXT_TLS")"
 [ -z "${RUNNING_TOKEN:-}" ] || export WEIRLOG_TOKEN="$RUNNING_TOKEN"
 export WEIRLOG_BOOTSTRAP_SERVER
 WEIRLOG_BOOTSTRAP_SERVER=${WEIRLOG_BOOTSTRAP_SERVER%:*}:$(live port "$NEXT_PORT")
+
+if [ -n "${APPLY_ARGUMENTS:-}" ]; then
+    # The running cluster cannot judge topics that need the new brokers. The same upgrade may create the secrets.
+    mode=--dry-run
+    [ "$NEXT_BROKERS" -le "$brokers" ] || mode=--offline
+    # shellcheck disable=SC2086  # The arguments are split into words on purpose.
+    weirlog apply $mode --skip-secrets $APPLY_ARGUMENTS
+    [ $? -ne 2 ] || refuse "the value declare cannot be applied: correct the keys named above"
+fi
 
 # shellcheck disable=SC2086  # The options are split into words on purpose.
 verdict=$(weirlog cluster check-change $CHECK_OPTIONS $RESTART_OPTIONS 2>&1)

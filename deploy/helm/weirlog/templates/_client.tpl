@@ -66,19 +66,25 @@ The pod of a hook. Given:
   root, name, command, serviceAccount  as for weirlog.commandPod. With an account it gets no certificate or token
   env       variables besides those that every client needs, by name
   variables further variables, as a list in the form of Kubernetes. They replace none of env
-  files     only for the check. It gets any certificate and token that exist, since the running revision may need them
+  files     texts by their names in /etc/weirlog
+  secrets   the sources of a projected volume at /etc/weirlog-secrets
+  isCheck   the check gets any certificate and token that exist, since the running revision may need them
 */}}
 {{- define "weirlog.clientPod" -}}
-{{- $tls := and (not .serviceAccount) (or .files (include "weirlog.commandsUseTls" .root)) -}}
+{{- $tls := and (not .serviceAccount) (or .isCheck (include "weirlog.commandsUseTls" .root)) -}}
 {{- $mounts := list -}}
 {{- $volumes := list -}}
 {{- if .files -}}
 {{- $mounts = append $mounts (include "weirlog.fileMounts" .) -}}
 {{- $volumes = append $volumes (include "weirlog.fileVolumes" .) -}}
 {{- end -}}
+{{- with .secrets -}}
+{{- $mounts = append $mounts "- {name: secrets, mountPath: /etc/weirlog-secrets, readOnly: true}" -}}
+{{- $volumes = append $volumes (printf "- {name: secrets, projected: {defaultMode: 0440, sources: %s}}" (toJson .)) -}}
+{{- end -}}
 {{- if $tls -}}
 {{- $mounts = append $mounts (include "weirlog.tlsMounts" .root) -}}
-{{- $volumes = append $volumes (include "weirlog.tlsVolumes" (dict "root" .root "optional" .files)) -}}
+{{- $volumes = append $volumes (include "weirlog.tlsVolumes" (dict "root" .root "optional" .isCheck)) -}}
 {{- end -}}
 restartPolicy: Never
 {{ include "weirlog.commandPod" (dict
@@ -106,8 +112,8 @@ env:
   {{- if .tls }}
   {{- include "weirlog.tlsEnv" .root | nindent 2 }}
   {{- end }}
-  {{- if and (not .serviceAccount) (or .files (include "weirlog.auth" .root | fromJson).enabled) }}
-  {{- include "weirlog.authEnv" .root | nindent 2 }}
+  {{- if and (not .serviceAccount) (or .isCheck (include "weirlog.auth" .root | fromJson).enabled) }}
+  {{- include "weirlog.authEnv" . | nindent 2 }}
   {{- end }}
 {{- end -}}
 

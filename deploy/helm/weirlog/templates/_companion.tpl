@@ -8,8 +8,7 @@ app.kubernetes.io/instance: {{ quote .root.Release.Name }}
 A command that keeps running beside the cluster, with a login and metrics of its own. Given:
   root       the chart's own context
   name       of the container, and of its section in the values
-  guide      the page that describes its login
-  command    a list, to which the options for this cluster's TLS and the section's extraArgs are added
+  command    a list, to which the options for this cluster's TLS and token, and the section's extraArgs are added
   port       of its metrics
   resources  unless the section has some
   tmpSize    the limit of /tmp, unless it is 64Mi
@@ -25,21 +24,21 @@ A command that keeps running beside the cluster, with a login and metrics of its
 {{- $labels := merge dict $selector (include "weirlog.labels" . | fromYaml) }}
 {{- $tls := include "weirlog.commandsUseTls" . }}
 {{- $certificate := and $tls $own.clientCertificateSecret }}
-{{- $certificateLogsIn := and $certificate (ne .Values.tls.clientAuth "none") }}
-{{- if and (include "weirlog.auth" . | fromJson).enabled (not $own.existingSecret) (not $certificateLogsIn) }}
-{{- fail (printf "with logins the %s needs a token of its own: set %s.existingSecret, as %s describes, or auth.enabled=false" $.name $.name $.guide) }}
-{{- end }}
 {{- if and $tls (eq .Values.tls.clientAuth "required") (not $certificate) }}
 {{- fail (printf "with tls.clientAuth=required the %s needs a certificate of its own: set %s.clientCertificateSecret" $.name $.name) }}
 {{- end }}
 {{- $command := $.command }}
+{{- $token := default (include "weirlog.companionSecret" $) $own.existingSecret }}
+{{- if and $token (include "weirlog.isOn" .Values.auth) }}
+{{- $command = append $command "--token-file=/etc/weirlog-auth/token" }}
+{{- end }}
 {{- if $tls }}
 {{- $command = append $command "--tls-ca=/etc/weirlog-ca/ca.crt" }}
 {{- end }}
 {{- if $certificate }}
 {{- $command = concat $command (list "--tls-certificate=/etc/weirlog-tls/tls.crt" "--tls-key=/etc/weirlog-tls/tls.key") }}
 {{- end }}
-{{- $files := dict "root" . "token" $own.existingSecret "tls" $tls "certificate" $certificate "secrets" $.secrets }}
+{{- $files := dict "root" . "token" $token "tls" $tls "certificate" $certificate "secrets" $.secrets }}
 ---
 apiVersion: apps/v1
 kind: Deployment

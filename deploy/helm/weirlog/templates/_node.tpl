@@ -13,7 +13,7 @@ weirlog.yaml: |
   internal.port: {{ .Values.listeners.internal.port }}
   raft.port: {{ .Values.listeners.raft.port }}
   http.port: {{ .Values.listeners.http.port }}
-  {{- range $key, $value := .Values.config }}
+  {{- range $key, $value := merge dict .Values.config (include "weirlog.serviceAccountKeys" . | fromYaml) }}
   {{ $key }}: {{ include "weirlog.scalar" $value | quote }}
   {{- end }}
   {{- if .Values.tls.enabled }}

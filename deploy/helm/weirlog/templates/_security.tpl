@@ -132,6 +132,17 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{- default (printf "%s-admin" (include "weirlog.fullname" .)) (include "weirlog.auth" . | fromJson).existingSecret -}}
 {{- end -}}
 
+{{/* The node keys with which pods log in by their service account. */}}
+{{- define "weirlog.serviceAccountKeys" -}}
+{{- with (include "weirlog.auth" . | fromJson).serviceAccountIssuer }}
+auth.oidc.providers.k8s.issuer: {{ quote . }}
+auth.oidc.providers.k8s.audience: weirlog
+auth.oidc.providers.k8s.keys: https://kubernetes.default.svc/openid/v1/jwks
+auth.oidc.providers.k8s.ca: /etc/weirlog-kubernetes/ca.crt
+auth.oidc.providers.k8s.token.file: /etc/weirlog-kubernetes/token
+{{- end }}
+{{- end -}}
+
 {{/* The secret with the token that reads only /metrics; empty if the nodes have none. */}}
 {{- define "weirlog.metricsSecret" -}}
 {{- $auth := include "weirlog.auth" . | fromJson -}}
@@ -140,15 +151,15 @@ urn:weirlog:node:{{ include "weirlog.clusterId" . }}
 {{- end -}}
 {{- end -}}
 
-{{/* `helm test` and hooks log in as the super user. */}}
+{{/* `helm test` and hooks log in as the super user. Given: root, isCheck. */}}
 {{- define "weirlog.authEnv" -}}
 - name: WEIRLOG_TOKEN
   valueFrom:
     secretKeyRef:
-      name: {{ include "weirlog.authSecret" . | quote }}
+      name: {{ include "weirlog.authSecret" .root | quote }}
       key: token
-      # The check also runs in releases without logins.
-      optional: true
+      # The check also runs in releases without logins. The others wait for the job that draws the token.
+      optional: {{ not (empty .isCheck) }}
 {{- end -}}
 
 {{- define "weirlog.nodeAuthEnv" -}}

@@ -184,6 +184,9 @@ spec:
               mountPath: /etc/weirlog-metrics
               readOnly: true
             {{- end }}
+            {{- if $auth.serviceAccountIssuer }}
+            - {name: kubernetes, mountPath: /etc/weirlog-kubernetes, readOnly: true}
+            {{- end }}
             {{- if $archive.existingSecret }}
             - name: archive-credentials
               mountPath: /etc/weirlog-archive
@@ -220,6 +223,13 @@ spec:
             # Nodes do not wait for the job, which may be unable to reach Kubernetes.
             optional: true
             {{- end }}
+        {{- end }}
+        {{- if $auth.serviceAccountIssuer }}
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
         {{- end }}
         {{- with $archive.existingSecret }}
         - name: archive-credentials

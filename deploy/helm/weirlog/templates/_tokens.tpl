@@ -8,6 +8,11 @@
 {{- if and (include "weirlog.metricsSecret" .) (not $auth.existingMetricsSecret) -}}
 {{- $_ := set $secrets (include "weirlog.metricsSecret" .) (include "weirlog.metricsNamespaces" . | fromJsonArray) -}}
 {{- end -}}
+{{- range list "canary" "mirror" -}}
+{{- with include "weirlog.companionSecret" (dict "root" $ "name" .) -}}
+{{- $_ := set $secrets . (list $.Release.Namespace) -}}
+{{- end -}}
+{{- end -}}
 {{- toJson $secrets -}}
 {{- end -}}
 

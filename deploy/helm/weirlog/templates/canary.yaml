@@ -7,9 +7,6 @@
 {{- if not (regexMatch "(^| )(-r|--replica)" (join " " $canary.extraArgs)) }}
 {{- $command = append $command (printf "--replication-factor=%d" (min 3 .Values.replicas)) }}
 {{- end }}
-{{- if $canary.existingSecret }}
-{{- $command = append $command "--token-file=/etc/weirlog-auth/token" }}
-{{- end }}
 {{- $resources := dict "requests" (dict "cpu" "50m" "memory" "256Mi") "limits" (dict "memory" "512Mi") }}
-{{- include "weirlog.companion" (dict "root" . "name" "canary" "guide" "docs/guides/monitoring.md#the-canary" "command" $command "port" 7170 "resources" $resources) }}
+{{- include "weirlog.companion" (dict "root" . "name" "canary" "command" $command "port" 7170 "resources" $resources) }}
 {{- end }}

@@ -9,6 +9,10 @@
 {{- end }}
 {{- $files := pick (include "weirlog.files" . | fromYaml) "weirlog.yaml" "start.sh" }}
 {{- $_ := set $files "check.sh" (.Files.Get "files/check.sh") }}
+{{- $declaration := include "weirlog.declaration" . | fromJson }}
+{{- with $declaration.file }}
+{{- $_ := set $files "declare.yaml" . }}
+{{- end }}
 {{- range $action := ternary (list "upgrade") (list "upgrade" "rollback") (empty $connected) }}
 {{- $name := print (include "weirlog.fullname" $) (ternary "-check" "-check-rollback" (eq $action "upgrade")) }}
 {{- $variables := include "weirlog.checkedVariables" $ | fromJsonArray }}
@@ -28,6 +32,7 @@
 {{- $defaulted = append $defaulted (printf "%s=%s" $value $state) }}
 {{- end }}
 {{- $_ := set $env "DEFAULTED" (join " " $defaulted) }}
+{{- $_ := set $env "APPLY_ARGUMENTS" (join " " $declaration.arguments) }}
 {{- with include "weirlog.replicasBefore" $ | int }}
 {{- $_ := set $env "REPLICAS_BEFORE" . }}
 {{- end }}
@@ -50,6 +55,7 @@
       "name" "check"
       "command" (list "sh" "/etc/weirlog/check.sh")
       "files" $files
+      "isCheck" true
       "env" $env
       "variables" $variables) }}
 ---

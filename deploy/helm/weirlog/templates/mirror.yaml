@@ -1,11 +1,10 @@
 {{- /* `helm upgrade --reuse-values` from an older chart brings no defaults for these values. */}}
 {{- $mirror := default dict .Values.mirror }}
 {{- if $mirror.from }}
-{{- $guide := "docs/guides/mirror.md#on-kubernetes" }}
 {{- $fromTls := dig "fromTls" true $mirror }}
 {{- $fromToken := dig "fromToken" true $mirror }}
-{{- if and (or $fromTls $fromToken) (not $mirror.existingSecret) }}
-{{- fail (printf "the mirror needs the token and the authority of mirror.from: set mirror.existingSecret, as %s describes" $guide) }}
+{{- if and (or $fromTls $fromToken) (not (or $mirror.sharedSecret $mirror.existingSecret)) }}
+{{- fail "the mirror needs the token and the authority of mirror.from: set mirror.sharedSecret, as docs/guides/mirror.md#on-kubernetes describes" }}
 {{- end }}
 {{- if and $mirror.fromCertificateSecret (not $fromTls) }}
 {{- fail "mirror.fromCertificateSecret needs mirror.fromTls" }}
@@ -14,18 +13,20 @@
 {{- $command := list "weirlog" "mirror" "run" $brokers "--metrics-host=0.0.0.0" "--metrics-port=7169" }}
 {{- /* Another Kubernetes has the same names for its pods, which would lead the mirror to this cluster. */}}
 {{- $command = concat $command (list (printf "--from=%s" $mirror.from) "--from-bootstrap-only") }}
-{{- if and $mirror.existingSecret (include "weirlog.auth" . | fromJson).enabled }}
-{{- $command = append $command "--token-file=/etc/weirlog-auth/token" }}
+{{- $secrets := dict }}
+{{- $from := "/etc/weirlog-auth/from-" }}
+{{- with $mirror.sharedSecret }}
+{{- $_ := set $secrets "from" . }}
+{{- $from = "/etc/weirlog-from/" }}
 {{- end }}
 {{- if $fromToken }}
-{{- $command = append $command "--from-token-file=/etc/weirlog-auth/from-token" }}
+{{- $command = append $command (printf "--from-token-file=%stoken" $from) }}
 {{- end }}
 {{- if $fromTls }}
-{{- $command = append $command "--from-tls-ca=/etc/weirlog-auth/from-ca.crt" }}
+{{- $command = append $command (printf "--from-tls-ca=%sca.crt" $from) }}
 {{- end }}
-{{- $secrets := dict }}
 {{- with $mirror.fromCertificateSecret }}
-{{- $secrets = dict "from-tls" . }}
+{{- $_ := set $secrets "from-tls" . }}
 {{- $command = concat $command (list "--from-tls-certificate=/etc/weirlog-from-tls/tls.crt" "--from-tls-key=/etc/weirlog-from-tls/tls.key") }}
 {{- end }}
 {{- /* Each site has its own topic of `helm test`. Kubernetes reads $$ as $, and would expand $(NAME). */}}
@@ -39,5 +40,5 @@
 {{- $resources := dict "requests" (dict "cpu" "250m" "memory" "512Mi") "limits" (dict "memory" "768Mi") }}
 {{- $tmpSize := default "10Gi" $mirror.tmpSizeLimit }}
 {{- /* The mirror serves metrics before it tries its logins. A pod that is refused then must not replace one that copies. */}}
-{{- include "weirlog.companion" (dict "root" . "name" "mirror" "guide" $guide "command" $command "port" 7169 "resources" $resources "tmpSize" $tmpSize "readyFor" 20 "env" $env "secrets" $secrets) }}
+{{- include "weirlog.companion" (dict "root" . "name" "mirror" "command" $command "port" 7169 "resources" $resources "tmpSize" $tmpSize "readyFor" 20 "env" $env "secrets" $secrets) }}
 {{- end }}

@@ -59,6 +59,10 @@ spec:
     {{- if $schemas.enabled }}
     - {name: schemas, port: {{ $schemas.port }}, targetPort: schemas, appProtocol: tcp}
     {{- end }}
+    {{- if eq .Values.service.type "ClusterIP" }}
+    # Other types would open the console and the metrics to the outside.
+    - {name: http, port: {{ .Values.listeners.http.port }}, targetPort: http, appProtocol: {{ include "weirlog.httpScheme" . }}}
+    {{- end }}
 {{- if .Values.external.enabled }}
 ---
 apiVersion: v1

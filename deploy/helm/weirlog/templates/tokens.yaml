@@ -25,7 +25,7 @@ metadata:
 type: Opaque
 {{- if not (include "weirlog.hasTokenJob" $) }}
 {{- if not $connected }}
-# WARNING: each rendering draws another token. Set auth.existingSecret and auth.existingMetricsSecret.
+# WARNING: each rendering draws another token. Set auth.existingMetricsSecret and each existingSecret.
 {{- end }}
 data:
   token: {{ quote $token }}

@@ -74,14 +74,11 @@ class ChartCanaryTest {
         assertTrue(command.output().contains("--interval must be"), command::output);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "replicas=3, auth.enabled=false",
-        "auth.enabled=true tls.enabled=true tls.existingSecret=a canary.clientCertificateSecret=b, canary.existingSecret",
-        "auth.enabled=false tls.enabled=true tls.existingSecret=nodes tls.clientAuth=required, canary.clientCertificateSecret"
-    })
-    void aCanaryThatCannotWorkIsRefused(String values, String named) {
-        var refused = assertThrows(RuntimeException.class, () -> Chart.text((ENABLED + " " + values).split(" ", -1)));
-        assertTrue(String.valueOf(refused.getMessage()).contains(named), refused::toString);
+    @Test
+    void aCanaryWithoutTheRequiredCertificateIsRefused() {
+        var refused = assertThrows(
+                RuntimeException.class,
+                () -> Chart.text(ENABLED, "tls.enabled=true", "tls.existingSecret=nodes", "tls.clientAuth=required"));
+        assertTrue(String.valueOf(refused.getMessage()).contains("canary.clientCertificateSecret"), refused::toString);
     }
 }

@@ -27,6 +27,7 @@ class ChartCheckTest {
             #!/bin/sh
             case $2 in
             --config) [ "$ANSWER" != invalid ] ;;
+            --dry-run | --offline) echo "$*;" && [ "$ANSWER" != undeclarable ] || exit 2 ;;
             check-change) echo "$WEIRLOG_BOOTSTRAP_SERVER $*;" && exit "$ANSWER" ;;
             esac
             """;
@@ -51,6 +52,9 @@ class ChartCheckTest {
         check          | maintenance.pods[0]=weirlog-0                 | 1       | 0 | stops no pod
         check          | maintenance.pods[0]=weirlog-0 config.shards=2 | 1       | 1 | REFUSED
         check          | maintenance.pods[0]=weirlog-0 replicas=3      | 1       | 1 | REFUSED
+        check          | declare.topics.a.partitions=2                 | 0       | 0 | --dry-run --skip-secrets /etc
+        check          | declare.topics.a.partitions=2 replicas=5      | 0       | 0 | --offline --skip-secrets /etc
+        check          | declare.topics.a.partitions=2            | undeclarable | 1 | declare cannot be applied
         check-rollback | replicas=3                                    | 1       | 1 | status=pending-rollback
         check-rollback | maintenance.pods[0]=weirlog-0                 | 0       | 1 | would hold weirlog-0
         check-rollback | persistence.size=50Gi                         | 0       | 1 | other volumes

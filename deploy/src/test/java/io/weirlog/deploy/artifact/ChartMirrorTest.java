@@ -97,9 +97,10 @@ class ChartMirrorTest {
 
     @ParameterizedTest
     @CsvSource({
-        "mirror.fromTls=false, mirror.existingSecret",
-        "mirror.fromToken=false, mirror.existingSecret",
-        "mirror.fromTls=false mirror.fromToken=false auth.enabled=true, mirror.existingSecret",
+        "mirror.fromTls=false, mirror.sharedSecret",
+        "mirror.fromToken=false, mirror.sharedSecret",
+        "mirror.sharedSecret=a declare.topics.orders.partitions=1, set apply.standby",
+        "mirror.sharedSecret=a apply.standby=false declare.users.mirror-target.read=a, remove it from declare.users",
         "mirror.existingSecret=a tls.enabled=true tls.existingSecret=b tls.clientAuth=required, mirror.clientCertificateSecret",
         "mirror.existingSecret=a mirror.fromTls=false mirror.fromCertificateSecret=b, mirror.fromTls",
         "mirror.existingSecret=a mirror.from=east, from"

@@ -162,6 +162,37 @@ class ChartPodsTest {
     }
 
     @Test
+    void oneValueLetsServiceAccountsLogIn() throws Exception {
+        var chart = Chart.render("auth.serviceAccountIssuer=https://issuer.example.org");
+        var provider =
+                config(chart, brokers(chart), 0, "").network().auth().oidc().getFirst();
+        assertEquals("https://issuer.example.org", provider.issuer());
+        assertEquals("k8s:", provider.user().prefix());
+        var mounts =
+                Documents.matches("\"mountPath\":\"([^\"]+)", brokers(chart).toString());
+        for (var file : List.of(provider.keys().authority(), provider.keys().tokenFile())) {
+            assertTrue(mounts.contains(String.valueOf(file.orElseThrow().getParent())), mounts::toString);
+        }
+    }
+
+    /// The brokers register one by one, and the first attempt finds no cluster.
+    @ParameterizedTest
+    @CsvSource({"0", "2"})
+    void theDeclarationIsAppliedOnceAllBrokersHaveRegistered(int exitCode) throws Exception {
+        var weirlog = """
+            echo "$1" >>"$CALLS"
+            calls=$(wc -l <"$CALLS")
+            case $1$calls in broker*) echo BROKER && seq "$calls" ;; apply4) exit 1 ;; *) exit %d ;; esac
+            """.formatted(exitCode);
+        var script = "sleep() { :; }\n" + Documents.text(Chart.FOLDER.resolve("files/apply.sh"));
+        try (var run = start(script, Map.of("BROKERS", "3"), weirlog)) {
+            assertEquals(exitCode, run.exitCode(), run::output);
+        }
+        assertEquals(
+                List.of("broker", "broker", "broker", "apply", "apply"), Files.readAllLines(folder.resolve("calls")));
+    }
+
+    @Test
     void onlyTheNodeGetsItsJvmOptions() throws Exception {
         var chart = Chart.render("controllers.separate=true", "javaOpts=-Xmx1g", "controllers.javaOpts=-Xmx99m");
         for (var set :

@@ -320,6 +320,15 @@ class ChartTest {
         assertEquals(List.of("grpc", "https", "tcp"), said);
     }
 
+    @ParameterizedTest
+    @CsvSource({"ClusterIP, weirlog weirlog-nodes", "NodePort, weirlog-nodes", "LoadBalancer, weirlog-nodes"})
+    void theHttpPortStaysInside(String type, String services) {
+        var offering = Chart.render("service.type=" + type, "external.enabled=true").all("Service").stream()
+                .filter(service -> service.toString().contains("\"targetPort\":\"http\""))
+                .map(service -> Documents.string(service, "metadata.name"));
+        assertEquals(List.of(split(services)), offering.sorted().toList());
+    }
+
     @Test
     void openShiftChoosesTheUser() {
         var chart = Chart.render("openshift=true");

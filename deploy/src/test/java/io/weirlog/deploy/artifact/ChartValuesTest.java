@@ -28,6 +28,8 @@ class ChartValuesTest {
         rack: {lookup: {enabled: true, image: "kubectl:1"}}
         canary: {enabled: true, existingSecret: canary}
         mirror: {from: "east:7171", existingSecret: mirror}
+        declare: {topics: {orders: {}}}
+        apply: {standby: false, checkSchedule: "@daily"}
         external: {enabled: true}
         kafka: {enabled: true, external: {enabled: true, type: NodePort, host: kafka}}
         archive: {encryption: "aws:kms"}
@@ -91,7 +93,7 @@ class ChartValuesTest {
                         Documents.string(container, "resources.requests.memory").endsWith("i"));
             }
         }
-        assertEquals(Set.of("weirlog", "rack", "check", "fill", "round-trip", "canary", "mirror"), names);
+        assertEquals(Set.of("weirlog", "rack", "check", "fill", "apply", "round-trip", "canary", "mirror"), names);
     }
 
     private static long millicores(String cpu) {
@@ -116,7 +118,7 @@ class ChartValuesTest {
     @Test
     void everyPodHasTheLabels() throws IOException {
         var pods = pods("{podLabels: {team: shop}, commonLabels: {site: west}}");
-        assertEquals(8, pods.size());
+        assertEquals(10, pods.size());
         for (var pod : pods) {
             assertEquals("shop", Documents.string(pod, "metadata.labels.team"));
             assertEquals("west", Documents.string(pod, "metadata.labels.site"));

@@ -38,7 +38,6 @@ class ReleasedChartsTest {
     private static final String MONITORED = "-f values-production.yaml --set metrics.serviceMonitor.enabled=true"
             + " --set tls.enabled=true --set tls.existingSecret=tls";
     private static final String OWN_ADMIN = " --set auth.enabled=true --set auth.existingSecret=mine";
-    /// With logins, which are the default now, a canary needs a token.
     private static final String CANARY = "--set canary.enabled=true --set auth.enabled=false"
             + " --set metrics.serviceMonitor.enabled=true --set tls.enabled=true --set tls.existingSecret=tls";
 
