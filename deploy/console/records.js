@@ -69,6 +69,14 @@ const saveNoPart = async (page, {go}) => {
   await page.getByRole('button', {name: /^Download \w+/}).click();
   await page.getByText('No file was saved: the right has ended').waitFor();
   await page.unroute('**/search');
+
+  await page.route('**/search', route => route.abort());
+  await page.getByRole('button', {name: /^Download \w+/}).click();
+  await page.getByRole('button', {name: 'Stop the download'}).waitFor();
+  const told = new Promise(over => { page.once('dialog', alert => alert.dismiss().then(() => over(alert.message()))); });
+  await page.evaluate(() => { location.hash = '#/topics'; });
+  assert.match(await told, /No file was saved/);
+  await page.unroute('**/search');
   assert.equal(saved, false);
 };
 
@@ -173,9 +181,22 @@ const writeWithTheSchema = async (page, {act, dialog, fill, go, photo, press}) =
   assert.equal((await newest('orders')).value, null);
 };
 
+/** @type {Scene} */
+const keepTheProtobufMessage = async (page, {act, go, press}) => {
+  await create('events', 1);
+  const {version: {id}} = await call('SchemaService/RegisterSchema', {subject: 'events-value', schema: {type: 'SCHEMA_TYPE_PROTOBUF',
+    text: 'syntax = "proto3"; message Paid { string item = 1; } message Refunded { string item = 1; }'}});
+  await call('topics/events/records', {records: [{value: {base64: Buffer.from([0, 0, 0, 0, id, 2, 2]).toString('base64')}}]});
+  await go('topics/events', 'events');
+  await page.locator('.line').click();
+  await press('Send again');
+  await act({Value: '{"item": "pen"}'}, /, as Refunded/, 'Write it', /offset 1/, 'records-protobuf');
+  assert.deepEqual((await newest('events')).decoded_value, {schema_id: id, message: 'Refunded', json: '{"item":"pen"}'});
+};
+
 await browse(address, async (page, complaints) => {
   for (const scene of [downloadEveryMatch, saveNoPart, mergeByTime, markGaps, linkTheOpenedRecord, showLongHeaderNames,
-    sendWithAnotherKey, writeWithTheSchema]) {
+    sendWithAnotherKey, writeWithTheSchema, keepTheProtobufMessage]) {
     await page.goto('about:blank');
     await scene(page, person(page, address, folder)).catch(error => complaints.push(`${scene.name}: ${error.message}`));
   }

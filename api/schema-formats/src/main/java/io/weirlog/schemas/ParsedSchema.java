@@ -86,6 +86,11 @@ public interface ParsedSchema {
         return false;
     }
 
+    /// Returns the full name of a record's Protobuf message.
+    default Optional<String> messageOf(ByteBuffer payload) throws SchemaException {
+        return Optional.empty();
+    }
+
     /// Returns whether a record has fields that [#decode] leaves out, such as Protobuf's extensions.
     default boolean omitsFields(ByteBuffer payload) throws SchemaException {
         return false;

@@ -207,6 +207,15 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<String> messageOf(ByteBuffer payload) throws SchemaException {
+        try {
+            return Optional.of(records.messageOf(payload));
+        } catch (IOException e) {
+            throw refusal("the record cannot be decoded: ", e);
+        }
+    }
+
+    @Override
     public boolean omitsFields(ByteBuffer payload) throws SchemaException {
         try {
             return records.parse(payload).hasUnknownFields();

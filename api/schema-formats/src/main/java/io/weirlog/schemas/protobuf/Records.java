@@ -4,6 +4,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -56,6 +57,10 @@ final class Records {
         var in = bytes.newCodedInput();
         var type = indexes.read(in);
         return parse(type, bytes.substring(in.getTotalBytesRead()), 1, newBounds());
+    }
+
+    String messageOf(ByteBuffer payload) throws SchemaException, IOException {
+        return indexes.read(CodedInputStream.newInstance(payload.duplicate())).getFullName();
     }
 
     String decode(ByteBuffer payload, int charsMax) throws SchemaException, IOException {

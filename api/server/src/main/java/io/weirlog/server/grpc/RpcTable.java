@@ -13,7 +13,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.weirlog.metadata.access.Operation;
-import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.metadata.access.ResourceType;
 import io.weirlog.server.security.RequiredPermission;
 import io.weirlog.server.trash.TrashedTopic;
@@ -256,14 +255,12 @@ public final class RpcTable {
                                                 DELETE, TrashedTopic.nameOf(image, request.getTopic())))));
     }
 
-    /// The planned call passes its own row too, which checks its rights and records it in the audit trail. Quotas count
-    /// only the confirmation, which may carry a record.
+    /// The planned call passes its own row too, which checks its rights and records it in the audit trail.
     private static Stream<Rpc> plans() {
         var words = LOGIN + "; the rights of the planned call";
         return Stream.of(
                 Rpc.reading(PlanServiceGrpc.getPlanChangeMethod(), words, _ -> identity()),
-                Rpc.writing(PlanServiceGrpc.getConfirmChangeMethod(), words, _ -> identity())
-                        .counting(QuotaKey.BYTES_WRITTEN_PER_SECOND));
+                Rpc.writing(PlanServiceGrpc.getConfirmChangeMethod(), words, _ -> identity()));
     }
 
     private static Stream<Rpc> quorum() {

@@ -123,7 +123,8 @@ final class DecodingView implements RecordView {
             var masked = masks.ofJson(json);
             boolean hidesBytes =
                     masked.isPresent() || (hasMasks() && found.schema().omitsFields(payload.asReadOnlyByteBuffer()));
-            return new Decoded(id, true, masked.orElse(json), hidesBytes, unseen);
+            var message = found.schema().messageOf(payload.asReadOnlyByteBuffer());
+            return new Decoded(id, message, true, masked.orElse(json), hidesBytes, unseen);
         } catch (SchemaException e) {
             // A decoder's message may quote the record.
             var reason = hasMasks()
@@ -153,7 +154,7 @@ final class DecodingView implements RecordView {
 
     private Decoded failed(OptionalInt id, String reason, boolean masked) {
         firstError = firstError.or(() -> Optional.of(reason));
-        return new Decoded(id, false, reason, masked, Optional.empty());
+        return new Decoded(id, Optional.empty(), false, reason, masked, Optional.empty());
     }
 
     private boolean hasMasks() {

@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 public final class HttpPort implements AutoCloseable {
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
     static final Set<String> PROBES = Set.of("/healthz", "/readyz");
+    private static final String API_OFF = "no calls are served here: they need a broker with console.enable, which with"
+            + " tls.mode=on also needs http.tls, or with http.records.enable";
     /// The header by which the console learns whether to offer a login by password, before it sends one.
     private static final String PASSWORDS = "Weirlog-Passwords";
 
@@ -128,7 +130,7 @@ public final class HttpPort implements AutoCloseable {
             if (asked.isEmpty()) {
                 return CompletableFuture.completedFuture(
                         head.path().startsWith(JsonApi.PREFIX)
-                                ? new Refusal(HttpRefusal.of(404, JsonApi.RECORDS_OFF))
+                                ? new Refusal(HttpRefusal.of(404, API_OFF))
                                 : Room.SMALL);
             }
             try {

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 /// [RequestPermits] limits their number, and [HttpMemory] what they allocate.
 public final class JsonApi {
     static final String PREFIX = "/v1/";
-    static final String RECORDS_OFF = "topics and records are not served here: see http.records.enable";
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonApi.class);
 
@@ -159,7 +158,7 @@ public final class JsonApi {
 
     private HttpAnswer topics(HttpCall call, HttpMemory.Account memory, String[] path) throws HttpRefusal {
         if (records == HttpConfig.Records.NONE) {
-            throw HttpRefusal.of(404, RECORDS_OFF);
+            throw HttpRefusal.of(404, "topics and records are not served here: see http.records.enable");
         }
         var calls = new JsonCalls(servicesFor(call), views(call, memory), memory);
         if (path.length == 1) {

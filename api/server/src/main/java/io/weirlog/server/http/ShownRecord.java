@@ -23,12 +23,21 @@ record ShownRecord(ConsumedRecord record, Optional<Decoded> key, Optional<Decode
     /// @param text the JSON, or else the reason for its absence
     /// @param masked whether the mask replaces the raw bytes
     /// @param unseen another form of the JSON, which is searched but not shown
-    record Decoded(OptionalInt schemaId, boolean isJson, String text, boolean masked, Optional<String> unseen) {
+    record Decoded(
+            OptionalInt schemaId,
+            Optional<String> message,
+            boolean isJson,
+            String text,
+            boolean masked,
+            Optional<String> unseen) {
         /// The JSON is written as a string, so that no reader of the answer rounds its numbers.
         private void write(JsonWriter out) throws IOException {
             out.beginObject();
             if (schemaId.isPresent()) {
                 out.name("schema_id").value(schemaId.getAsInt());
+            }
+            if (message.isPresent()) {
+                out.name("message").value(message.get());
             }
             out.name(isJson ? "json" : "error").value(text);
             if (masked) {

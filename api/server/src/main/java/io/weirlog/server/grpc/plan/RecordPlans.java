@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.weirlog.common.KeyHash;
+import io.weirlog.schemas.MessagePosition;
 import io.weirlog.schemas.SchemaEncoder;
 import io.weirlog.schemas.SchemaException;
 import io.weirlog.server.Uuids;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 
 /// Plans the append of one record: its partition, its schemas and its size.
 public final class RecordPlans {
@@ -55,6 +57,10 @@ public final class RecordPlans {
             case TopicLookup.Found.Topic(var found) -> found;
         };
         var resolved = request.toBuilder().setTopicId(Uuids.bytes(topic.id()));
+        if (!request.hasProducer()) {
+            // With a producer of its own, the record is stored once however often the confirmation is repeated.
+            resolved.getProducerBuilder().setClientId(UUID.randomUUID().toString());
+        }
         // The partition and the schemas stay open, so that a new plan follows the key and the subject.
         plan.pin(resolved.build());
         var record = resolved.getRecordsBuilder().getRecordsBuilder(0);
@@ -86,9 +92,11 @@ public final class RecordPlans {
             } else if (append.getPartition() != own) {
                 plan.warn("The key belongs to partition " + own + ". Readers get its records in order only there.");
             }
+        } else if (!append.hasPartition()) {
+            append.setPartition(Math.floorMod(append.getProducer().getClientId().hashCode(), partitions));
         }
-        plan.say("All readers of " + append.getTopic() + " get this record, in "
-                + (append.hasPartition() ? "partition " + append.getPartition() : "any partition") + ".");
+        plan.say("All readers of " + append.getTopic() + " get this record, in partition " + append.getPartition()
+                + ".");
     }
 
     /// Returns the bytes to store for a key or a value.
@@ -123,11 +131,17 @@ public final class RecordPlans {
             throw ProblemException.invalid("the " + part + " is no text, so it cannot be encoded with " + name);
         }
         var schema = services.schemas.parsed(version.getId()).join();
+        var wanted = part.equals("key")
+                ? plan.encoding().getKeyMessage()
+                : plan.encoding().getValueMessage();
+        var messages = schema.positions().stream().map(MessagePosition::name).toList();
+        var message = messages.contains(wanted)
+                ? Optional.of(wanted)
+                : messages.stream().findFirst();
         try {
-            var encoded =
-                    new SchemaEncoder(version.getId(), schema, Optional.empty(), true).encode(json.toStringUtf8());
-            var message = schema.positions().stream().findFirst().map(first -> ", as " + first.name());
-            plan.say("The " + part + " is encoded with " + name + message.orElse("") + ".");
+            var encoded = new SchemaEncoder(version.getId(), schema, message, true).encode(json.toStringUtf8());
+            plan.say("The " + part + " is encoded with " + name
+                    + message.map(", as "::concat).orElse("") + ".");
             plan.restsOn(version.getId());
             encoded.doubts().values().forEach(doubt -> plan.warn("The " + part + " is doubtful: " + doubt + "."));
             // Readers prefer a schema that a header names to the one in the frame.

@@ -2,27 +2,34 @@ package io.weirlog.server.grpc.plan;
 
 import static io.weirlog.server.fixture.Refusals.problemOf;
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.quotaRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.weirlog.common.KeyHash;
 import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.Shared;
 import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestPlan;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.Change;
 import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.PlanChangeRequest;
 import io.weirlog.v1.PlanServiceGrpc;
+import io.weirlog.v1.QuotaSubject;
 import io.weirlog.v1.RecordEncoding;
 import io.weirlog.v1.SchemaDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -78,6 +85,38 @@ class RecordPlansTest {
         assertEquals(List.of("plain"), node.values(topic, own));
         assertEquals(List.of(), node.values(topic, 0));
         encoding(append(topic, "ann", "").setPartition(0)).says("The key belongs to partition " + own);
+    }
+
+    @Test
+    void aRepeatedConfirmationStoresTheRecordOnce() {
+        var topic = SHARED.name("repeated");
+        node.create(topic, 3);
+        var keyless = append(topic, "", "once");
+        keyless.getRecordsBuilder().getRecordsBuilder(0).clearKey();
+        var plan = TestPlan.of(node.channel, keyless);
+        assertEquals(plan.confirm().getReport(), plan.confirm().getReport());
+        TestPlan.of(node.channel, keyless).confirm();
+        assertEquals(
+                2,
+                IntStream.range(0, 3).map(one -> node.values(topic, one).size()).sum());
+    }
+
+    @Test
+    void theWriteQuotaCountsARecordOnceAndNoOtherChange() {
+        var topic = SHARED.name("limited");
+        node.create(topic, 1);
+        var _ = AccessServiceGrpc.newBlockingStub(node.channel)
+                .alterQuota(quotaRequest(QuotaSubject.newBuilder().setClientId(topic), "bytes_written_per_second", 10));
+        var name = new Metadata();
+        name.put(Metadata.Key.of("weirlog-client-id", Metadata.ASCII_STRING_MARSHALLER), topic);
+        var limited = ClientInterceptors.intercept(node.channel, MetadataUtils.newAttachHeadersInterceptor(name));
+        var request = append(topic, "ann", "x".repeat(10_000));
+
+        TestPlan.of(limited, request).confirm();
+        assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, refusal(TestPlan.of(limited, request)::confirm));
+        TestPlan.of(limited, CreatePartitionsRequest.newBuilder().setName(topic).setPartitions(2))
+                .confirm();
+        assertEquals(1, node.values(topic, 0).size());
     }
 
     @Test

@@ -86,6 +86,10 @@ export class Download extends Component {
 
   componentWillUnmount() {
     this.stop.abort();
+    if (this.state.running) {
+      // A dialog of the console would replace an open one, and the progress leaves with the search.
+      setTimeout(() => alert(`No file was saved: the download of ${this.props.topic.name} ended when you left its search.`));
+    }
   }
 
   start = async () => {

@@ -11,7 +11,7 @@ import {writeRecord} from './write-record.js';
 
 /** @typedef {string | {base64: string} | null} Bytes */
 /** @typedef {{key: Bytes, value: Bytes, headers: {key: string, value: Bytes}[]}} Content */
-/** @typedef {{schema_id?: number, json?: string, error?: string, masked?: boolean}} Decoded */
+/** @typedef {{schema_id?: number, message?: string, json?: string, error?: string, masked?: boolean}} Decoded */
 /** @typedef {Content & {partition: number, offset: number, timestamp: string, decoded_key?: Decoded, decoded_value?: Decoded}} Found */
 
 /** @param {Found} record */

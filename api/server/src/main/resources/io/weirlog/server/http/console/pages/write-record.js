@@ -135,7 +135,8 @@ export function writeRecord(name, written, found) {
         hint: 'Empty: by the key, or any.'})),
     call: 'ProducerService/Append',
     request: values => request(values, original),
-    encoding: values => values.form === 'raw' ? {} : typedParts(values, original),
+    encoding: values => values.form === 'raw' ? {}
+      : {...typedParts(values, original), key_message: found?.decoded_key?.message, value_message: found?.decoded_value?.message},
     done: report => {
       written?.();
       return report;
