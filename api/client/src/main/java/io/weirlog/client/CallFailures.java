@@ -47,6 +47,12 @@ final class CallFailures {
                 || method.equals(TransactionServiceGrpc.getEndTransactionMethod());
     }
 
+    /// Returns whether the broker has waited in vain for others, so it may be cut off from them. For a write it reports
+    /// that as `UNAVAILABLE`, and not as `DEADLINE_EXCEEDED`.
+    static boolean isTimedOutWrite(MethodDescriptor<?, ?> method, Problem problem) {
+        return writesRecords(method) && problem.getReason() == ErrorReason.ERROR_REASON_TIMED_OUT;
+    }
+
     /// Returns the outcome of one attempt to write.
     static AppendOutcome outcome(Problem problem, Throwable failure) {
         var isRefusal = switch (Status.fromCodeValue(problem.getCode()).getCode()) {

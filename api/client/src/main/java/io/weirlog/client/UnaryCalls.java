@@ -176,7 +176,7 @@ final class UnaryCalls {
                 } else {
                     // Reset the count, or repeated tries of one stopped broker would count as all brokers being down.
                     unreached = 0;
-                    if (isSilence(failure.problem())) {
+                    if (isSilence(failure.problem()) || CallFailures.isTimedOutWrite(method, failure.problem())) {
                         connections.silent(address);
                         if (attemptNanos < remainingNanos) {
                             silent++;

@@ -12,6 +12,9 @@ import io.weirlog.v1.ClusterServiceGrpc;
 import io.weirlog.v1.DrainBrokerRequest;
 import io.weirlog.v1.DrainBrokerResponse;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.PutRequest;
+import io.weirlog.v1.PutResponse;
+import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,6 +77,29 @@ class OtherBrokersTest {
             assertEquals(Status.Code.UNIMPLEMENTED, unknown.code());
             assertEquals(List.of(), client.admin().listTopics());
             assertTrue(System.nanoTime() - begunNanos < TimeUnit.SECONDS.toNanos(20), "it took most of the timeout");
+        }
+    }
+
+    @Test
+    void aWriteLeavesABrokerAtWhichItHasTimedOut() throws Exception {
+        var timeouts = new AtomicInteger();
+        var cutOff = Loopback.serve(new QueueServiceGrpc.QueueServiceImplBase() {
+            @Override
+            public void put(PutRequest request, StreamObserver<PutResponse> response) {
+                timeouts.incrementAndGet();
+                response.onError(Problems.toStatus(
+                        Problems.problem(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_TIMED_OUT, "no answer")));
+            }
+        });
+        try (var client = WeirlogClient.connect("127.0.0.1:" + cutOff.getPort(), first.address())) {
+            var jobs = List.of(ProducerRecord.of("t", "job"));
+            // The other broker does not have the call, and says so.
+            var unknown =
+                    assertThrows(WeirlogException.class, () -> client.queues().put(jobs));
+            assertEquals(Status.Code.UNIMPLEMENTED, unknown.code());
+            assertEquals(1, timeouts.get());
+        } finally {
+            cutOff.shutdownNow();
         }
     }
 
