@@ -17,6 +17,7 @@ import io.weirlog.deploy.Tool;
 import io.weirlog.deploy.cluster.ServerProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ class LanguagesTest {
     private static final String NAME = "brokers.test";
     /// Without a cache, Go compiles gRPC and its own library, and C++ its stubs.
     private static final long BUILD_SECONDS = 300;
+    /// The producers' pause while a node starts, which needs the processors and must catch up.
+    private static final Duration WHILE_STARTING = Duration.ofMillis(500);
 
     private final String network = "127.71." + Networks.claim() + ".";
 
@@ -116,8 +119,8 @@ class LanguagesTest {
     @Needs(Tool.GO_GRPC)
     void goLosesDoublesAndReordersNoneOf5000Records() throws Exception {
         try (var go = open("go", EXAMPLES.resolve("go/target/shop").toString())) {
-            // Each call waits for its commit, so a single producer would take minutes on a busy machine.
-            IntStream.range(1, 30).forEach(_ -> go.addProducer());
+            // Each call waits for its commit, so one producer would take minutes. Many more would outrun the worker.
+            IntStream.range(1, 8).forEach(_ -> go.addProducer());
             // A second member gets records only after the first has given up a partition.
             go.addConsumer();
             go.addConsumer();
@@ -148,10 +151,12 @@ class LanguagesTest {
                     nodes.kill(id);
                 }
                 awaitProgress(shops, 0);
+                shops.forEach(shop -> shop.pace(WHILE_STARTING));
                 nodes.start(id);
                 eventually(
                         "the cluster is healthy",
                         () -> client.admin().checkHealth().isEmpty());
+                shops.forEach(shop -> shop.pace(Duration.ZERO));
             }
             awaitProgress(shops, recordsMin);
             load.finish();

@@ -11,6 +11,7 @@ import io.weirlog.deploy.LoadThreads;
 import io.weirlog.deploy.Records;
 import io.weirlog.deploy.Run;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class Shop implements AutoCloseable {
     private final List<Run> consumers = new ArrayList<>();
     private final AtomicInteger numbers = new AtomicInteger();
     private final Queue<String> stored = new ConcurrentLinkedQueue<>();
+    private volatile Duration pause = Duration.ZERO;
 
     /// Starts a producer and a worker.
     Shop(String topic, Path home, List<String> command, Map<String, String> environment) {
@@ -68,12 +70,16 @@ final class Shop implements AutoCloseable {
         consumers.add(start("consume", Map.of()));
     }
 
+    void pace(Duration betweenLines) {
+        pause = betweenLines;
+    }
+
     /// Gives each producer a line as soon as it has stored the last, so that a fault is likely to meet a call. Each has
     /// keys of its own.
     void feed(LoadThreads load) {
         for (var producer : producers) {
             load.start(topic, () -> {
-                while (load.goesOn()) {
+                while (load.goesOnAfter(pause)) {
                     int number = numbers.getAndIncrement();
                     var line = "key-" + producer.pid() + "-" + number % KEYS_PER_PRODUCER + " " + number;
                     producer.send(line);
