@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.common.collect.Sets;
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.google.gson.reflect.TypeToken;
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -25,6 +25,8 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.QueueServiceGrpc;
+import io.weirlog.v1.TakeRequest;
+import io.weirlog.v1.TakeResponse;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -116,28 +119,31 @@ class RepeatRuleTest {
     }
 
     @Test
-    void theServiceConfigNamesTheMethodsOfTheRule() throws IOException {
+    void theServiceConfigRepeatsTheMethodsOfTheRuleExceptPut() throws IOException {
         var methods = JsonParser.parseString(Files.readString(CONFIG))
                 .getAsJsonObject()
                 .getAsJsonArray("methodConfig");
         assertEquals(
-                RepeatRule.METHODS,
+                Sets.difference(RepeatRule.METHODS, Set.of(PUT)),
                 methods.get(0).getAsJsonObject().getAsJsonArray("name").asList().stream()
                         .map(name -> name.getAsJsonObject().get("service").getAsString() + "/"
                                 + name.getAsJsonObject().get("method").getAsString())
                         .collect(Collectors.toSet()));
     }
 
+    private static <T> T failOr(ArrayDeque<Problem> failures, T response) {
+        if (!failures.isEmpty()) {
+            throw new ProblemException(failures.remove());
+        }
+        return response;
+    }
+
     @Test
     void grpcRepeatsByTheServiceConfigWhatIsSafeToRepeat() throws IOException {
         var failures = new ArrayDeque<Problem>();
         var service = new ServiceBuilder(QueueServiceGrpc.getServiceDescriptor())
-                .unary(QueueServiceGrpc.getPutMethod(), _ -> {
-                    if (!failures.isEmpty()) {
-                        throw new ProblemException(failures.remove());
-                    }
-                    return PutResponse.getDefaultInstance();
-                })
+                .unary(QueueServiceGrpc.getPutMethod(), _ -> failOr(failures, PutResponse.getDefaultInstance()))
+                .unary(QueueServiceGrpc.getTakeMethod(), _ -> failOr(failures, TakeResponse.getDefaultInstance()))
                 .build();
         var name = InProcessServerBuilder.generateName();
         var server = InProcessServerBuilder.forName(name)
@@ -152,11 +158,13 @@ class RepeatRuleTest {
                 .build();
         try {
             var stub = QueueServiceGrpc.newBlockingStub(channel);
-            var named = PutRequest.newBuilder().setRequestId(ByteString.copyFrom(new byte[16]));
             failures.add(LOST_LEADERSHIP);
-            assertEquals(PutResponse.getDefaultInstance(), stub.put(named.build()));
+            assertEquals(TakeResponse.getDefaultInstance(), stub.take(TakeRequest.getDefaultInstance()));
 
+            // gRPC cannot tell this UNAVAILABLE from that of a connection that broke after the records were stored.
             failures.addAll(List.of(BUSY, SILENT));
+            var busy = assertThrows(StatusRuntimeException.class, () -> stub.put(PutRequest.getDefaultInstance()));
+            assertEquals(Status.Code.UNAVAILABLE, busy.getStatus().getCode());
             var error = assertThrows(StatusRuntimeException.class, () -> stub.put(PutRequest.getDefaultInstance()));
             assertEquals(Status.Code.UNKNOWN, error.getStatus().getCode());
             assertEquals(SILENT.getReason(), Problems.fromThrowable(error).getReason());
