@@ -26,7 +26,6 @@ import io.weirlog.v1.ElectLeadersResponse;
 import io.weirlog.v1.ElectionOutcome;
 import io.weirlog.v1.MoveResult;
 import io.weirlog.v1.PartitionMove;
-import io.weirlog.v1.PartitionRef;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Plans elections and reassignments. A plan may cover more partitions than one call, and then makes several.
+/// Only a single call keeps the request's id, by which a repeated confirmation is recognised.
 final class MovePlans {
     static final String NO_LOSS =
             "No acknowledged record is lost. Writers and readers follow the new leaders after a short pause.";
@@ -49,11 +49,10 @@ final class MovePlans {
                     .asRuntimeException();
         }
         var image = plan.image();
-        var moved = new ArrayList<PartitionRef>();
+        var parts = Lists.partition(request.getPartitionsList(), PARTITIONS_PER_CALL);
         var rows = new ArrayList<List<String>>();
         int waiting = 0;
-        for (var part :
-                Lists.partition(request.getPartitionsList().stream().distinct().toList(), PARTITIONS_PER_CALL)) {
+        for (var part : parts) {
             var ids = part.stream()
                     .map(one -> id(plan, image, one.getTopic(), one.getPartition()))
                     .toList();
@@ -64,7 +63,6 @@ final class MovePlans {
             for (int i = 0; i < ids.size(); i++) {
                 if (results.get(i) == ElectionResult.ELECTED) {
                     var partition = image.partition(ids.get(i)).orElseThrow();
-                    moved.add(part.get(i));
                     rows.add(List.of(
                             name(image, ids.get(i)),
                             partition.leader().map(Object::toString).orElse("none"),
@@ -72,30 +70,28 @@ final class MovePlans {
                 }
             }
         }
-        if (moved.isEmpty()) {
+        if (rows.isEmpty()) {
             plan.nothingToDo("No partition can return to its preferred leader: there is nothing to move.");
         } else {
-            plan.say(
-                    "Partitions that return to their preferred leader: " + Words.number(moved.size()) + ". " + NO_LOSS);
+            plan.say("Partitions that return to their preferred leader: " + Words.number(rows.size()) + ". " + NO_LOSS);
             plan.table("Leaders", List.of("Partition", "Leader now", "After"), rows);
         }
         if (waiting > 0) {
             plan.warn("The preferred leader of " + count(waiting, "partition") + " is down, draining or not in sync.");
         }
-        plan.carriedOutBy(() -> {
-            var all = ElectLeadersResponse.newBuilder();
-            Lists.partition(moved, PARTITIONS_PER_CALL)
-                    .forEach(part -> all.mergeFrom(plan.call(
-                            AdminServiceGrpc.getElectLeadersMethod(),
-                            ElectLeadersRequest.newBuilder()
-                                    .addAllPartitions(part)
-                                    .build())));
-            return all.build();
-        });
+        if (parts.size() > 1) {
+            plan.carriedOutBy(() -> {
+                var all = ElectLeadersResponse.newBuilder();
+                parts.forEach(part -> all.mergeFrom(plan.call(
+                        AdminServiceGrpc.getElectLeadersMethod(),
+                        ElectLeadersRequest.newBuilder().addAllPartitions(part).build())));
+                return all.build();
+            });
+        }
         plan.reports(done -> count(
                         Collections.frequency(done.getOutcomesList(), ElectionOutcome.ELECTION_OUTCOME_ELECTED),
                         "partition")
-                + " of " + Words.number(moved.size()) + " got the preferred leader.");
+                + " of " + Words.number(rows.size()) + " got the preferred leader.");
     }
 
     static void reassign(AlterReassignmentsRequest request, Draft<AlterReassignmentsResponse> plan) {
@@ -129,17 +125,19 @@ final class MovePlans {
         plan.say("Partitions that move: " + Words.number(rows.size())
                 + ". Their records are copied first; clients are not affected.");
         plan.table("Replicas", List.of("Partition", "Replicas now", "After"), rows);
-        plan.carriedOutBy(() -> {
-            var all = AlterReassignmentsResponse.newBuilder();
-            parts.forEach(part -> all.mergeFrom(plan.call(
-                    AdminServiceGrpc.getAlterReassignmentsMethod(),
-                    request.toBuilder()
-                            .clearRequestId()
-                            .clearMoves()
-                            .addAllMoves(part)
-                            .build())));
-            return all.build();
-        });
+        if (parts.size() > 1) {
+            plan.carriedOutBy(() -> {
+                var all = AlterReassignmentsResponse.newBuilder();
+                parts.forEach(part -> all.mergeFrom(plan.call(
+                        AdminServiceGrpc.getAlterReassignmentsMethod(),
+                        request.toBuilder()
+                                .clearRequestId()
+                                .clearMoves()
+                                .addAllMoves(part)
+                                .build())));
+                return all.build();
+            });
+        }
         plan.reports(done -> {
             var refused = done.getResultsList().stream()
                     .filter(MoveResult::hasProblem)

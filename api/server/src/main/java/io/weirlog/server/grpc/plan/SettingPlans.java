@@ -54,7 +54,8 @@ final class SettingPlans {
                 request.toBuilder().setValidateOnly(true).setWithWarnings(true).build());
         long now = plan.broker().config().clock().millis();
         var before = plan.image().state().settings();
-        var change = SettingMessages.command(Uuids.newRequestId(), SettingMessages.resolved(request, before, now), now);
+        var resolved = SettingMessages.resolved(request, before, now);
+        var change = SettingMessages.command(Uuids.newRequestId(), resolved, now);
         var nodes = nodes(request, plan);
         var keys = new TreeSet<>(change.unset());
         keys.addAll(change.set().keySet());
@@ -78,7 +79,8 @@ final class SettingPlans {
         });
         checked.getNoticesList().forEach(notice -> plan.say(Words.sentence(notice)));
         checked.getWarningsList().forEach(warning -> plan.loses(Words.sentence(warning)));
-        plan.pin(request.toBuilder()
+        // A repeated `revert` would mean the next value.
+        plan.pin(resolved.toBuilder()
                 .setAcceptLoss(checked.getWarningsCount() > 0)
                 .build());
         plan.reports(_ -> keys.size() == 1 ? keys.getFirst() + " is changed." : "The settings are changed.");

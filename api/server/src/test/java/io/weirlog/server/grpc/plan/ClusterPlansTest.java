@@ -95,7 +95,9 @@ class ClusterPlansTest {
                 .confirm();
         plan(AlterSettingsRequest.newBuilder().putSet(RESERVE, "300MiB")).says("stays 300MiB, now without an end");
         var revert = AlterSettingsRequest.newBuilder().addRevert(RESERVE);
-        plan(revert).says("disk.reserve changes from 300MiB to 512MiB.").confirm();
+        var first = plan(revert).says("disk.reserve changes from 300MiB to 512MiB.");
+        first.confirm();
+        first.confirm(); // As after a lost answer.
         assertEquals("512MiB", reserve());
 
         var last = plan(revert).says("of node 1 changes from 512MiB to 1MiB", "of node 2 changes from 512MiB to 2MiB");
@@ -152,9 +154,10 @@ class ClusterPlansTest {
         assertNothingToDo("nothing to move", election.stale());
         plan(drain.clone().setCancel(true)).confirm();
         await(() -> plan(elect).plan().hasTerms());
+        var made = plan(elect);
         assertEquals(
-                "1 partition of 1 got the preferred leader.",
-                plan(elect).confirm().getReport());
+                "1 partition of 1 got the preferred leader.", made.confirm().getReport());
+        made.confirm(); // As after a lost answer.
 
         plan(drain).confirm();
         var back = plan(drain.setCancel(true));
@@ -194,6 +197,7 @@ class ClusterPlansTest {
         assertEquals(List.of(1), node.describe("moved").getPartitions(0).getReplicasList());
         assertEquals("The partitions are moving.", again.confirm().getReport());
         await(() -> leader("moved") == 2);
+        again.confirm(); // As after a lost answer.
     }
 
     private static AlterReassignmentsRequest.Builder move(Integer... brokers) {
