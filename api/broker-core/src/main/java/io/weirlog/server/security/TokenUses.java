@@ -59,7 +59,7 @@ final class TokenUses {
     /// Returns the tokens in use that must be replaced, the first to end first.
     List<AccessToken> due() {
         var now = clock.instant();
-        var byUser = Map.copyOf(uses).entrySet().stream().collect(Collectors.groupingBy(one -> one.getKey().user));
+        var byUser = uses.entrySet().stream().collect(Collectors.groupingBy(one -> one.getKey().user));
         return access.get().tokens().stream()
                 .filter(token -> isNearItsEnd(token, now)
                         && isInUse(Key.of(token), byUser.getOrDefault(token.user(), List.of()), now))
@@ -68,14 +68,13 @@ final class TokenUses {
     }
 
     /// A token counts as replaced if its user has gone over to a longer one, and has not used it since.
-    private static boolean isInUse(Key token, List<Map.Entry<Key, Use>> ofUser, Instant now) {
-        return ofUser.stream()
-                .filter(one -> one.getKey().equals(token))
-                .map(one -> one.getValue().last)
-                .anyMatch(last -> last.isAfter(now.minus(IN_USE))
-                        && ofUser.stream()
-                                .noneMatch(other -> other.getKey().end.isAfter(token.end)
-                                        && other.getValue().first.isAfter(last)));
+    private boolean isInUse(Key token, List<Map.Entry<Key, Use>> ofUser, Instant now) {
+        var use = uses.get(token);
+        return use != null
+                && use.last.isAfter(now.minus(IN_USE))
+                && ofUser.stream()
+                        .noneMatch(other -> other.getKey().end.isAfter(token.end)
+                                && other.getValue().first.isAfter(use.last));
     }
 
     /// The notice is at most a third of the token's life, so that a new token is never due.
