@@ -70,7 +70,7 @@ public record Plans(Calls calls, Streams streams) {
             }
             var unknown = PlanPart.newBuilder().setText("This broker is too old to say what the change does.");
             consent.require(Plan.newBuilder().addParts(unknown).build());
-            return new Done<>("The change was made.", Optional.of(calls.call(method, request)));
+            return new Done<>("The change was made.", Optional.of(calls.callOnce(method, request, TIMEOUT)));
         }
         return confirm(method, plan, consent);
     }

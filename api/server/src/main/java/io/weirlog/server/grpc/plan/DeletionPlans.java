@@ -13,6 +13,7 @@ import io.weirlog.server.Uuids;
 import io.weirlog.server.config.Units;
 import io.weirlog.server.delay.DelayedTopic;
 import io.weirlog.server.grpc.admin.DeleteRecordsCalls;
+import io.weirlog.server.relay.Routes;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.security.CallRights;
 import io.weirlog.v1.AdminServiceGrpc;
@@ -23,7 +24,6 @@ import io.weirlog.v1.DeleteRecordsResponse;
 import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DeleteTopicResponse;
 import io.weirlog.v1.DeletedRecords;
-import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Isolation;
 import io.weirlog.v1.ListOffsetsRequest;
 import io.weirlog.v1.ListOffsetsResponse;
@@ -171,7 +171,7 @@ final class DeletionPlans {
         }
         ProblemException.throwIfPresent(all.getResultsList().stream()
                 .map(DeletedRecords::getProblem)
-                .filter(problem -> problem.getReason() == ErrorReason.ERROR_REASON_NO_LEADER)
+                .filter(Routes::goesElsewhere)
                 .findFirst());
         return all.build();
     }

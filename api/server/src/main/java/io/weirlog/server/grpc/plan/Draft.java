@@ -113,7 +113,7 @@ final class Draft<R extends Message> {
     }
 
     <Q, T> List<T> stream(MethodDescriptor<Q, T> called, Q with) {
-        // The client's call was charged only as a request.
+        // Only a record counts as written. A user who is over that quota must still be able to confirm other changes.
         var key = QuotaKey.BYTES_WRITTEN_PER_SECOND;
         if (RpcTable.row(called).orElseThrow().quotas().contains(key)) {
             var wait = RequestOrigin.current().admit(key, Rpc.message(with).getSerializedSize());

@@ -13,21 +13,29 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.weirlog.server.fixture.Refusals;
+import io.weirlog.server.fixture.TestNode;
 import io.weirlog.server.fixture.TestPlan;
 import io.weirlog.server.security.BrokerAuthenticator;
 import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AclOperation;
+import io.weirlog.v1.AclResourceType;
 import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AlterCapacityQuotaRequest;
 import io.weirlog.v1.AlterQuotaRequest;
 import io.weirlog.v1.AlterRulesRequest;
 import io.weirlog.v1.AlterUserRequest;
+import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.ChangeOwnPasswordRequest;
 import io.weirlog.v1.CreateOwnTokenRequest;
 import io.weirlog.v1.CreateRoleRequest;
 import io.weirlog.v1.CreateTokenRequest;
+import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.CreateUserRequest;
 import io.weirlog.v1.DeleteRoleRequest;
+import io.weirlog.v1.DeleteTopicRequest;
 import io.weirlog.v1.DeleteUserRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.GrantRoleRequest;
 import io.weirlog.v1.RevokeOwnTokenRequest;
 import io.weirlog.v1.RevokeRoleRequest;
@@ -257,6 +265,27 @@ class AccessPlansTest {
         assertFalse(removal.stale().says("no such rule").plan().hasTerms());
         deletion.stale().says("2 rules and 1 grant", "hal").confirm();
         refused("no role", () -> plan(DeleteRoleRequest.newBuilder().setName("shop")));
+    }
+
+    @Test
+    void theWriteQuotaCountsAPlannedRecordOnceAndHoldsBackNoOtherChange() {
+        plan(CreateTopicRequest.newBuilder().setName("notes")).confirm();
+        node.allow(Callers.rule(
+                "wanda", AclOperation.ACL_OPERATION_ALL, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "notes"));
+        var wanda = node.as("wanda");
+        var quota = AlterQuotaRequest.newBuilder().putSetLimits("bytes_written_per_second", 100);
+        quota.getSubjectBuilder().setUser("wanda");
+        plan(quota).confirm();
+        var append = AppendRequest.newBuilder().setTopic("notes").setRecords(TestNode.records("x".repeat(50_000)));
+
+        Refusals.awaitAvailable(
+                "the leader", () -> TestPlan.of(wanda, append).plan().hasTerms());
+        var written = TestPlan.of(wanda, append);
+        assertEquals("Written to partition 0, offset 0.", written.confirm().getReport());
+        assertEquals(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, Refusals.refusal(written::confirm));
+        TestPlan.of(wanda, DeleteTopicRequest.newBuilder().setName("notes"))
+                .says("deletes 1 record")
+                .confirm();
     }
 
     @Test

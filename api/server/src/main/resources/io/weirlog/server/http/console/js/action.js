@@ -23,19 +23,20 @@ let opened = () => {};
  * @template Values
  * @param {object} action
  * @param {string} action.title
- * @param {string} [action.verb] the label of the confirmation button; without it, the dialog only shows the plan
+ * @param {string} action.verb the label of the confirmation button
  * @param {boolean} [action.danger] whether the action cannot be undone
  * @param {Values} [action.initial] the initial values of the fields
  * @param {(values: Values, set: (changed: Partial<Values>) => void) => unknown} [action.fields]
- * @param {string | ((values: Values) => string)} [action.call] such as 'AdminService/CreateTopic'
- * @param {(values: Values) => object | Promise<object>} [action.request] the request of that call
+ * @param {string | ((values: Values) => string)} action.call such as 'AdminService/CreateTopic'
+ * @param {(values: Values) => object | Promise<object>} action.request the request of that call
  * @param {(values: Values) => object} [action.encoding] the parts of an appended record that the broker encodes
  * @param {(report: string, response: any, values: Values) => unknown} [action.done] replaces the broker's report
  * @param {(values: Values) => Promise<unknown>} [action.resume] continues a change that has outlasted its call
- * @param {(values: Values) => Promise<unknown>} [action.plan] without `call`: a preview, or a string if there is nothing to do
- * @param {(values: Values) => Promise<unknown>} [action.apply] without `call`: makes the change, and reports it
  */
-export const act = action => opened(action.call ? {...action, ...brokersPlan(action)} : action);
+export const act = action => opened({...action, ...brokersPlan(action)});
+
+/** @type {(title: string, load: () => Promise<unknown>) => void} Opens a dialog that only shows something. */
+export const inform = (title, load) => opened({title, plan: load});
 
 class Action extends Component {
   state = {values: this.props.initial ?? {}, step: this.props.fields ? 'asking' : 'planning'};

@@ -1,6 +1,6 @@
 // Shows what is wrong: one card for each cause, with its consequences, links and commands.
 import {a, code, details, div, h, li, link, p, span, strong, summary, ul} from './dom.js';
-import {act} from './action.js';
+import {inform} from './action.js';
 import {explain, servesRecords} from './api.js';
 import {copyButton} from './copy.js';
 import {age, ago, plural} from './format.js';
@@ -119,9 +119,9 @@ export const why = (fine, ...subject) =>
  * @param {string} title
  * @param {...string[]} subjects
  */
-export const tell = (title, ...subjects) => act({title, plan: async () => {
+export const tell = (title, ...subjects) => inform(title, async () => {
   /** @type {Explanation[]} */
   const told = await Promise.all(subjects.map(subject => explain(...subject)));
   const known = new Map(told.flatMap(one => one.findings).map(one => [one.what, {...one, caused_by: undefined}]));
   return div(p(told[0].summary), known.size > 0 ? findings([...known.values()]) : p({class: 'faint'}, 'No problems found.'));
-}});
+});
