@@ -1,6 +1,7 @@
 package io.weirlog.cli;
 
 import com.google.gson.Gson;
+import io.grpc.Status;
 import io.weirlog.cli.access.DeclaredAccess;
 import io.weirlog.cli.access.DeclaredQuotas;
 import io.weirlog.cli.declare.Change;
@@ -15,10 +16,14 @@ import io.weirlog.cli.support.ErrorLines;
 import io.weirlog.cli.support.Json;
 import io.weirlog.cli.support.Quantities;
 import io.weirlog.cli.topic.DeclaredTopics;
+import io.weirlog.client.WeirlogException;
+import io.weirlog.server.input.Lookalikes;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -82,7 +87,9 @@ final class ApplyCommand extends ClientCommand {
                 streams().report("notice: this cluster is no primary, so only users with per-site: true apply here");
             }
             var changes = declaration.compare(target);
-            return declaration.faults().isEmpty() ? make(changes) : report(declaration.faults());
+            // For --check, a difference that cannot be undone is drift like any other.
+            var refusals = declaration.faults();
+            return refusals.isEmpty() || check ? make(changes, refusals) : report(refusals);
         }
     }
 
@@ -106,7 +113,8 @@ final class ApplyCommand extends ClientCommand {
         return faults.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
 
-    private int make(List<Change> changes) throws CommandFailed {
+    private int make(List<Change> changes, List<String> refusals) throws CommandFailed {
+        refusals.forEach(streams()::report);
         var lines = changes.stream()
                 .flatMap(change -> change.differences().stream().map(one -> change.subject() + ": " + one))
                 .map(ErrorLines::oneLine)
@@ -117,28 +125,38 @@ final class ApplyCommand extends ClientCommand {
                     () -> Json.object("differences", Json.strings(lines)));
             streams().out().flush();
         }
+        int found = lines.size() + refusals.size();
         if (check || dryRun) {
-            streams().err().println("found " + Quantities.count(lines.size(), "difference") + ", and changed nothing");
+            streams().err().println("found " + Quantities.count(found, "difference") + ", and changed nothing");
         } else {
             Change.makeAll(changes);
             streams().err().println("made " + Quantities.count(lines.size(), "change"));
         }
-        return check && !lines.isEmpty() ? ExitCode.SOFTWARE : ExitCode.OK;
+        return check && found > 0 ? ExitCode.SOFTWARE : ExitCode.OK;
     }
 
     private int export() throws CommandFailed {
         var document = new LinkedHashMap<String, Object>();
+        Consumer<String> omitted = what -> streams().report("warning: left out " + what);
         // The export names no tokens, so applying it must not revoke them.
         document.put(Declaration.KEEP_TOKENS, true);
         try (var client = bootstrap.client()) {
             for (var section : sections().entrySet()) {
-                var things = section.getValue().export(client, what -> streams().report("warning: left out " + what));
-                if (!things.isEmpty()) {
-                    document.put(section.getKey(), things);
+                try {
+                    document.put(section.getKey(), section.getValue().export(client, omitted));
+                } catch (WeirlogException e) {
+                    if (e.code() == Status.Code.PERMISSION_DENIED) {
+                        omitted.accept("the " + section.getKey() + ": " + e.getMessage());
+                    } else if (e.code() != Status.Code.UNIMPLEMENTED) { // Such as a cluster without a registry.
+                        throw e;
+                    }
                 }
             }
         }
+        document.values().removeIf(Map.of()::equals);
         var style = new DumperOptions();
+        // A file may have such a character only in quotes.
+        style.setAllowUnicode(document.toString().chars().noneMatch(one -> Lookalikes.contains((char) one)));
         style.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         style.setDereferenceAliases(true);
         style.setSplitLines(false);

@@ -147,6 +147,8 @@ class ApplyCommandTest {
                   proto: {format: protobuf, text: 'syntax = "proto3"; message A { int32 b = 1; }'}
                 roles:
                   empty: {}
+                  Ann’s team: {}
+                  '“quoted”': {}
                   'CN=a: b': &rights {operation: ['describe:cluster', 'all:group:a:b*'], transactional-id: '-x'}
                 users:
                   '*': {read: 'no', quota: {requests: 100000.5}}
@@ -157,6 +159,7 @@ class ApplyCommandTest {
                     rules: [{deny: true, write: '*'}, {host: 10.0.0.1/32, read: a}, {host: '::1', deny: true, read: b}]
                 quotas:
                   'ann-*': {user: ann, schemas: 1MB}
+                  'common/*': {schemas: 1MB}
                 """);
         var exported = run("apply --export").succeeded();
         assertEquals("", exported.err());
@@ -237,8 +240,10 @@ class ApplyCommandTest {
                 "topics: {a: {partitions: 1, partitions: 2}} | 1: topics.a.partitions: is given twice",
                 "topics: {a: {partitions: [1]}} | 1: topics.a.partitions: must be a single value",
                 "topics: {a: {config: {mirror: x}}} | only Weirlog's tools set",
-                "topics: &a {a: *a}            | 1: topics.a.a: is an unknown key",
                 "topics:\\n  a:\\n    partitions:\u00a06\\n    config: {} | 3: has the character U+00A0",
+                "topics: &a {<<: *a, b: 1}     | 1: not YAML: an anchor contains itself",
+                "topics: {<<: {a: {}}, b: {}, b: {}} | 1: topics.b: is given twice",
+                "topics: {a: {partitions: 1e3}} | 1: topics.a.partitions: ",
                 "users: {a: {deny: yes}}       | 1: users.a.deny: must be true or false"
             })
     void aMistakeNamesItsCause(String text, String cause) throws Exception {
@@ -305,6 +310,36 @@ class ApplyCommandTest {
     }
 
     @Test
+    void aLoginOrQuotaThatTheClusterRefusesStopsAllChanges() throws Exception {
+        token("reserved.token");
+        write("plain.password", "Bleistift\n");
+        write("tab.password", "Blei\tstift\n");
+        var result = apply("", """
+                topics: {unmade: {}}
+                users:
+                  ANONYMOUS: {token-files: reserved.token}
+                  'with:colon': {password-file: plain.password}
+                  tabbed: {password-file: tab.password}
+                quotas: {'a/*': {schemas: 1MB, partitions: 1}}
+                """);
+        assertEquals(4, faults(result).size(), result::err);
+        assertFalse(result.err().contains("stift"));
+        assertEquals(1, run("topic describe unmade").code());
+    }
+
+    @Test
+    void aCheckNamesAllDriftEvenIfSomeCannotBeUndone() throws Exception {
+        run("topic create drifted -p 2 -c retention.ms=9d").succeeded();
+        var check = apply("--check", "topics: {drifted: {partitions: 1, config: {retention.ms: 8d}}}");
+        assertEquals(1, check.code());
+        assertEquals(List.of("topic drifted: retention.ms 9d -> 8d"), check.lines());
+        assertTrue(check.err().contains("topics.drifted.partitions: the topic has 2"), check::err);
+        assertEquals(
+                List.of("topic drifted: cleanup.policy none -> delete"),
+                applied("topics: {drifted: {config: {cleanup.policy: delete}}}"));
+    }
+
+    @Test
     void aTokenIsReplacedWithoutAFailedWrite() throws Exception {
         var file = "topics: {till: {}}\nusers: {till: {write: till, token-files: [%s]}}";
         var old = token("old.token");
@@ -348,7 +383,8 @@ class ApplyCommandTest {
                 """);
         run(node, old, "apply " + file).succeeded();
         run(node, next, "apply --check " + file).succeeded();
-        for (var lockout : List.of("roles: {deployers: {}}", "users: {deploy: {}}")) {
+        for (var lockout :
+                List.of("roles: {deployers: {}}", "users: {deploy: {}}", "users: {deploy: {roles: deployers}}")) {
             assertEquals(
                     1,
                     faults(run(node, next, "apply " + write("cluster.yaml", lockout)))
@@ -391,6 +427,10 @@ class ApplyCommandTest {
                 run(node, auditor, "apply --check " + file).lines());
         assertEquals(1, faults(run(node, auditor, "apply " + file)).size());
         run(node, team, "apply " + file).succeeded();
+        var exported = run(node, team, "apply --export").succeeded();
+        assertTrue(
+                exported.out().contains("team-a:") && exported.err().contains("left out the users"),
+                exported::toString);
     }
 
     @Test

@@ -82,6 +82,7 @@ class DocumentedNamesTest {
         known.add(ConsumerConfig.RETRY_BACKOFF_MAX_MS_CONFIG);
         known.add(ConsumerConfig.RECONNECT_BACKOFF_MS_CONFIG);
         known.add(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
+        known.add("offset.flush.interval.ms"); // Of Kafka Connect's worker.
 
         GroupConfigs.keys().forEach(known::add);
         ConfigKeys.ALL.forEach(key -> known.add(key.name()));
@@ -118,7 +119,9 @@ class DocumentedNamesTest {
             eachMatch(COMMAND, page, match -> {
                 var words = List.of(match.group(1).trim().split("[\\s=,.)]+", -1));
                 var command = all;
-                for (var word : words) {
+                // The words after -- belong to another program.
+                for (var word :
+                        words.stream().takeWhile(one -> !one.equals("--")).toList()) {
                     var inner = command.getSubcommands().get(word);
                     if (inner != null) {
                         command = inner;

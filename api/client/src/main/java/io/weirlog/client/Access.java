@@ -2,10 +2,6 @@ package io.weirlog.client;
 
 import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterQuotaRequest;
-import io.weirlog.v1.AlterRulesRequest;
-import io.weirlog.v1.AlterUserRequest;
-import io.weirlog.v1.CreateTokenRequest;
-import io.weirlog.v1.CreateUserRequest;
 import io.weirlog.v1.DeleteUserRequest;
 import io.weirlog.v1.ExplainAccessRequest;
 import io.weirlog.v1.ListCapacityQuotasRequest;
@@ -57,11 +53,7 @@ public final class Access {
     /// @param password not kept; clear it afterwards
     /// @throws WeirlogException `USER_EXISTS`, or `INVALID_CREDENTIALS` for an invalid name
     public void createUser(String name, char[] password) {
-        var request = CreateUserRequest.newBuilder()
-                .setName(name)
-                .addAllVerifiers(PasswordHashes.of(password))
-                .setRequestId(ToProto.newRequestId())
-                .build();
+        var request = AccessRequests.createUser(name, password);
         metadata.saw(calls.call(AccessServiceGrpc.getCreateUserMethod(), request, timeout)
                 .getMetadataIndex());
     }
@@ -71,11 +63,7 @@ public final class Access {
     /// @param password not kept; clear it afterwards
     /// @throws WeirlogException `UNKNOWN_USER`
     public void changePassword(String user, char[] password) {
-        var request = AlterUserRequest.newBuilder()
-                .setName(user)
-                .addAllVerifiers(PasswordHashes.of(password))
-                .setRequestId(ToProto.newRequestId())
-                .build();
+        var request = AccessRequests.changePassword(user, password);
         metadata.saw(calls.call(AccessServiceGrpc.getAlterUserMethod(), request, timeout)
                 .getMetadataIndex());
     }
@@ -125,20 +113,8 @@ public final class Access {
     /// @param lifetime at most 10 years
     /// @param description the token's purpose; may be empty
     public NewToken createToken(String user, Duration lifetime, String description) {
-        return createToken(user, TokenTexts.random(), lifetime, description);
-    }
-
-    /// Registers a token that you have generated.
-    ///
-    /// @param text ASCII that encodes at least 32 random bytes, such as the output of `openssl rand -hex 32`
-    public NewToken createToken(String user, String text, Duration lifetime, String description) {
-        var request = CreateTokenRequest.newBuilder()
-                .setUser(user)
-                .setSha256(TokenTexts.sha256(text))
-                .setLifetime(ToProto.duration(lifetime))
-                .setDescription(description)
-                .setRequestId(ToProto.newRequestId())
-                .build();
+        var text = TokenTexts.random();
+        var request = AccessRequests.createToken(user, text, lifetime, description);
         var answer = calls.call(AccessServiceGrpc.getCreateTokenMethod(), request, timeout);
         metadata.saw(answer.getMetadataIndex());
         return new NewToken(text, AccessProtos.listing(answer.getToken()));
@@ -172,10 +148,8 @@ public final class Access {
     /// @param force applies the change even if this client loses the right to undo it
     /// @throws WeirlogException `INVALID_RULE`, `UNKNOWN_ROLE`, or `WOULD_LOCK_OUT` without `force`
     public void alterRules(Collection<AccessRule> remove, Collection<AccessRule> add, boolean force) {
-        var request = AlterRulesRequest.newBuilder().setForce(force).setRequestId(ToProto.newRequestId());
-        remove.forEach(rule -> request.addRemove(AccessProtos.rule(rule)));
-        add.forEach(rule -> request.addAdd(AccessProtos.rule(rule)));
-        metadata.saw(calls.call(AccessServiceGrpc.getAlterRulesMethod(), request.build(), timeout)
+        var request = AccessRequests.alterRules(remove, add, force);
+        metadata.saw(calls.call(AccessServiceGrpc.getAlterRulesMethod(), request, timeout)
                 .getMetadataIndex());
     }
 
@@ -237,12 +211,8 @@ public final class Access {
     /// @param delete the limits to remove
     /// @throws WeirlogException `INVALID_QUOTA`
     public void alterQuota(QuotaSubject subject, Map<QuotaKey, Double> set, Set<QuotaKey> delete) {
-        var request = AlterQuotaRequest.newBuilder()
-                .setSubject(AccessProtos.subject(subject))
-                .setRequestId(ToProto.newRequestId());
-        set.forEach((key, limit) -> request.putSetLimits(AccessProtos.text(key), limit));
-        delete.forEach(key -> request.addDeleteLimits(AccessProtos.text(key)));
-        metadata.saw(calls.call(AccessServiceGrpc.getAlterQuotaMethod(), request.build(), timeout)
+        var request = AccessRequests.alterQuota(subject, set, delete);
+        metadata.saw(calls.call(AccessServiceGrpc.getAlterQuotaMethod(), request, timeout)
                 .getMetadataIndex());
     }
 
@@ -291,7 +261,7 @@ public final class Access {
     /// @throws WeirlogException `INVALID_QUOTA`
     public void alterCapacityQuota(
             CapacitySubject subject, Map<CapacityKey, Long> set, Set<CapacityKey> delete, Optional<String> owner) {
-        var request = CapacityProtos.request(subject, set, delete, owner);
+        var request = AccessRequests.alterCapacityQuota(subject, set, delete, owner);
         metadata.saw(calls.call(AccessServiceGrpc.getAlterCapacityQuotaMethod(), request, timeout)
                 .getMetadataIndex());
     }

@@ -1,31 +1,13 @@
 package io.weirlog.client;
 
-import io.weirlog.v1.AlterCapacityQuotaRequest;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Converts capacity quotas to and from their protobuf messages.
 final class CapacityProtos {
     private CapacityProtos() {}
-
-    static AlterCapacityQuotaRequest request(
-            CapacitySubject subject, Map<CapacityKey, Long> set, Set<CapacityKey> delete, Optional<String> owner) {
-        var request = AlterCapacityQuotaRequest.newBuilder().setRequestId(ToProto.newRequestId());
-        if (subject instanceof CapacitySubject.User user) {
-            request.getSubjectBuilder().setUser(user.name());
-        } else if (subject instanceof CapacitySubject.Topics topics) {
-            request.getSubjectBuilder().setTopicPrefix(topics.prefix());
-        } else {
-            request.getSubjectBuilder().setDefaultUser(true);
-        }
-        set.forEach((key, limit) -> request.putSetLimits(text(key), limit));
-        delete.forEach(key -> request.addDeleteLimits(text(key)));
-        owner.ifPresent(request::setOwner);
-        return request.build();
-    }
 
     /// Returns empty for a kind of subject that this client does not know.
     static Optional<CapacityQuota> quota(io.weirlog.v1.CapacityQuota quota) {
@@ -53,7 +35,7 @@ final class CapacityProtos {
         return known;
     }
 
-    private static String text(CapacityKey key) {
+    static String text(CapacityKey key) {
         return key.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -10,6 +10,7 @@ import io.weirlog.client.AccessRule;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.server.config.OfflineChecks;
 import io.weirlog.v1.CreateRoleRequest;
+import io.weirlog.v1.GrantRoleRequest;
 import io.weirlog.v1.RevokeRoleRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +89,9 @@ public final class DeclaredAccess {
             for (var role : entry.take(ROLES).map(Entry::items).orElse(List.of())) {
                 role.attempt(Entry::text).ifPresent(text -> roles.put(text, role));
             }
-            var quota = entry.take(QUOTA).flatMap(given -> given.options(QuotaFlags::new, DeclaredQuotas::ofUser));
+            var quota = entry.take(QUOTA)
+                    .flatMap(given ->
+                            given.options(QuotaFlags::new, flags -> DeclaredQuotas.positive(flags.ofClients())));
             var own = logins.read(entry);
             var rules = DeclaredRules.read(entry, new Holder(name, ""));
             return comparison -> {
@@ -108,9 +111,13 @@ public final class DeclaredAccess {
                 // A standby's mirror brings the declared roles, but perhaps not yet.
                 if (!state.roles().contains(role)
                         && (comparison.target().isStandby()
-                                || !comparison.declared(ROLES).contains(role))) {
+                                || !comparison.declaration().names(ROLES).contains(role))) {
                     entry.fault("the cluster has no role " + role + ": declare it under roles");
                 } else if (!present.contains(role)) {
+                    var request = GrantRoleRequest.newBuilder().setRole(role).setUser(user);
+                    if (state.roles().contains(role)) {
+                        comparison.plan(request.build());
+                    }
                     comparison.add(
                             Step.GRANT_ROLES, List.of("grant the role " + role), () -> roles.grant(role, user, false));
                 }
@@ -122,11 +129,9 @@ public final class DeclaredAccess {
             boolean gains = comparison.has(Step.GRANT_ROLES) || comparison.has(Step.ADD_RULES);
             for (var role : state.grants().getOrDefault(user, List.of())) {
                 if (!wanted.contains(role)) {
+                    var request = RevokeRoleRequest.newBuilder().setRole(role).setUser(user);
                     if (!gains) {
-                        comparison.plan(RevokeRoleRequest.newBuilder()
-                                .setRole(role)
-                                .setUser(user)
-                                .build());
+                        comparison.plan(request.build());
                     }
                     comparison.add(
                             Step.REVOKE_ROLES,

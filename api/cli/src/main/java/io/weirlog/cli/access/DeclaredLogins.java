@@ -7,9 +7,12 @@ import io.weirlog.cli.declare.Declaration;
 import io.weirlog.cli.declare.Entry;
 import io.weirlog.cli.support.BootstrapOption;
 import io.weirlog.cli.support.SecretLine;
+import io.weirlog.client.AccessRequests;
 import io.weirlog.client.WeirlogException;
 import io.weirlog.metadata.access.AccessToken;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.ErrorReason;
+import io.weirlog.v1.RevokeTokenRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -76,16 +79,19 @@ final class DeclaredLogins {
 
     void compare(Logins logins, AccessState state, Comparison comparison) {
         logins.tokens.ifPresent(tokens -> compareTokens(logins, tokens, state, comparison));
-        var access = comparison.client().admin().access();
         logins.password.ifPresent(password -> {
             if (!state.passwords().contains(logins.user)) {
                 comparison.add(
-                        Step.ADD_LOGINS, List.of("set a password"), () -> access.createUser(logins.user, password));
+                        Step.ADD_LOGINS,
+                        List.of("set a password"),
+                        AccessServiceGrpc.getCreateUserMethod(),
+                        AccessRequests.createUser(logins.user, password));
             } else if (!logsIn(logins.user, password)) {
                 comparison.add(
                         Step.ADD_LOGINS,
                         List.of("change the password"),
-                        () -> access.changePassword(logins.user, password));
+                        AccessServiceGrpc.getAlterUserMethod(),
+                        AccessRequests.changePassword(logins.user, password));
             }
         });
     }
@@ -105,7 +111,7 @@ final class DeclaredLogins {
 
     private static void compareTokens(
             Logins logins, Map<String, Token> tokens, AccessState state, Comparison comparison) {
-        var client = comparison.client();
+        var access = comparison.client().admin().access();
         // The mirror copies the other site's tokens, and would bring them back after each revocation.
         var mark = logins.perSite ? MARK + " in " + comparison.target().identity() : MARK;
         for (var token : tokens.values()) {
@@ -114,7 +120,8 @@ final class DeclaredLogins {
                 comparison.add(
                         Step.ADD_LOGINS,
                         List.of("add the token " + token.id),
-                        () -> client.admin().access().createToken(logins.user, token.text, LIFETIME, mark));
+                        AccessServiceGrpc.getCreateTokenMethod(),
+                        AccessRequests.createToken(logins.user, token.text, LIFETIME, mark));
             } else if (!known.user().equals(logins.user)) {
                 token.file.fault("this token belongs to the user " + known.user());
             } else if (known.expiresAt().isBefore(Instant.now())) {
@@ -124,15 +131,27 @@ final class DeclaredLogins {
                         + ", and apply will not revoke it");
             }
         }
+        boolean keepsLogin = !tokens.isEmpty()
+                || logins.password.isPresent()
+                || state.passwords().contains(logins.user);
         for (var known : state.tokens().getOrDefault(logins.user, List.of())) {
             var note = known.description();
             boolean isOurs = logins.perSite ? note.equals(mark) || note.equals(MARK) : note.startsWith(MARK);
             if (isOurs && !tokens.containsKey(known.id())) {
+                comparison.plan(
+                        RevokeTokenRequest.newBuilder().setId(known.id()).build());
                 comparison.add(
                         Step.REVOKE_TOKENS,
                         List.of("revoke the token " + known.id()),
-                        () -> client.admin().access().revokeToken(known.id()));
+                        () -> access.revokeToken(known.id()));
+            } else {
+                keepsLogin |= known.expiresAt().isAfter(Instant.now());
             }
+        }
+        if (!keepsLogin
+                && comparison.has(Step.REVOKE_TOKENS)
+                && access.self().whoAmI().user().equals(logins.user)) {
+            throw new IllegalArgumentException("this would revoke your own last token: list it in token-files");
         }
     }
 }

@@ -6,6 +6,7 @@ import io.weirlog.cli.declare.Comparison;
 import io.weirlog.cli.declare.Entry;
 import io.weirlog.cli.declare.Section;
 import io.weirlog.cli.support.CommandFailed;
+import io.weirlog.client.AccessRequests;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.CapacityKey;
 import io.weirlog.client.CapacityQuota;
@@ -16,6 +17,8 @@ import io.weirlog.client.QuotaSubject;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.metadata.access.ReservedTopics;
 import io.weirlog.server.config.OfflineChecks;
+import io.weirlog.v1.AccessServiceGrpc;
+import io.weirlog.v1.AlterCapacityQuotaRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +68,10 @@ public final class DeclaredQuotas implements Section {
         owner.flatMap(OfflineChecks::user).ifPresent(entry.at(OWNER)::fault);
         var limits = entry.options(QuotaFlags::new, flags -> positive(flags.ofTopics()));
         var topics = QuotaSubjectOptions.topics(entry.name());
-        OfflineChecks.topic(topics.prefix() + "-").ifPresent(entry::fault);
+        // A limit on schemas alone may have the prefix of any subject.
+        if (entry.take("schemas").isEmpty()) {
+            OfflineChecks.topic(topics.prefix() + "-").ifPresent(entry::fault);
+        }
         return comparison -> {
             var wanted = limits.orElseThrow();
             var client = comparison.client();
@@ -76,7 +82,8 @@ public final class DeclaredQuotas implements Section {
                     differences(
                             options(present, owner(client, topics)),
                             options(wanted, owner.or(() -> owner(client, topics)))),
-                    () -> limit(client, topics, present, wanted, owner));
+                    AccessServiceGrpc.getAlterCapacityQuotaMethod(),
+                    limit(topics, present, wanted, owner));
         };
     }
 
@@ -103,11 +110,7 @@ public final class DeclaredQuotas implements Section {
                 .sum();
     }
 
-    static QuotaLimits ofUser(QuotaFlags flags) throws CommandFailed {
-        return positive(flags.ofClients());
-    }
-
-    private static QuotaLimits positive(QuotaLimits limits) throws CommandFailed {
+    static QuotaLimits positive(QuotaLimits limits) throws CommandFailed {
         if (Stream.concat(limits.rates().values().stream(), limits.capacity().values().stream())
                 .anyMatch(limit -> !(limit.doubleValue() > 0 && Double.isFinite(limit.doubleValue())))) {
             throw new CommandFailed("a limit is a number above 0");
@@ -121,16 +124,20 @@ public final class DeclaredQuotas implements Section {
         var subject = subject(user);
         var connections = QuotaSubjectOptions.user(subject).orElseThrow();
         var present = state(client).limits(connections, Optional.of(subject));
-        var differences = differences(present.options(), wanted.options());
+        var lines = differences(present.options(), wanted.options()).stream()
+                .map(line -> "quota " + line)
+                .collect(Collectors.partitioningBy(line -> line.startsWith("quota connections ")));
         comparison.add(
-                Step.QUOTAS, differences.stream().map(line -> "quota " + line).toList(), () -> {
-                    limit(client, connections, present, wanted, Optional.empty());
-                    if (!present.rates().equals(wanted.rates())) {
-                        var ended = Sets.difference(
-                                present.rates().keySet(), wanted.rates().keySet());
-                        client.admin().access().alterQuota(subject, wanted.rates(), ended);
-                    }
-                });
+                Step.QUOTAS,
+                lines.getOrDefault(true, List.of()),
+                AccessServiceGrpc.getAlterCapacityQuotaMethod(),
+                limit(connections, present, wanted, Optional.empty()));
+        var ended = Sets.difference(present.rates().keySet(), wanted.rates().keySet());
+        comparison.add(
+                Step.QUOTAS,
+                lines.getOrDefault(false, List.of()),
+                AccessServiceGrpc.getAlterQuotaMethod(),
+                AccessRequests.alterQuota(subject, wanted.rates(), ended));
     }
 
     private static QuotaSubject subject(String user) {
@@ -138,17 +145,11 @@ public final class DeclaredQuotas implements Section {
         return new QuotaSubject(Optional.of(part), Optional.empty());
     }
 
-    private static void limit(
-            WeirlogClient client,
-            CapacitySubject whose,
-            QuotaLimits present,
-            QuotaLimits wanted,
-            Optional<String> owner) {
-        if (!present.capacity().isEmpty() || !wanted.capacity().isEmpty()) {
-            var ended = Sets.difference(
-                    present.capacity().keySet(), wanted.capacity().keySet());
-            client.admin().access().alterCapacityQuota(whose, wanted.capacity(), ended, owner);
-        }
+    private static AlterCapacityQuotaRequest limit(
+            CapacitySubject whose, QuotaLimits present, QuotaLimits wanted, Optional<String> owner) {
+        var ended =
+                Sets.difference(present.capacity().keySet(), wanted.capacity().keySet());
+        return AccessRequests.alterCapacityQuota(whose, wanted.capacity(), ended, owner);
     }
 
     private static List<String> differences(Map<String, Object> present, Map<String, Object> wanted) {

@@ -1,21 +1,20 @@
 package io.weirlog.cli.access;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.weirlog.cli.access.AccessState.Holder;
 import io.weirlog.cli.declare.Change.Step;
 import io.weirlog.cli.declare.Comparison;
 import io.weirlog.cli.declare.Entry;
+import io.weirlog.client.AccessRequests;
 import io.weirlog.client.AccessRule;
 import io.weirlog.client.ResourceType;
 import io.weirlog.metadata.access.HostPattern;
 import io.weirlog.server.config.OfflineChecks;
-import io.weirlog.v1.AclOperation;
-import io.weirlog.v1.AclResourceType;
-import io.weirlog.v1.AclRule;
+import io.weirlog.v1.AccessServiceGrpc;
 import io.weirlog.v1.AlterRulesRequest;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,51 +67,39 @@ record DeclaredRules(Holder holder, Set<AccessRule> rules) {
                 .toList();
     }
 
-    /// Denials come first and go last, so that no state in between allows what both the old and the new rules deny.
     void compare(AccessState state, Comparison comparison) {
-        var access = comparison.client().admin().access();
         var present = new LinkedHashSet<>(state.rules().getOrDefault(holder, List.of()));
-        var added = without(rules, present);
-        var removed = without(present, rules).reversed();
-        var planned = AlterRulesRequest.newBuilder();
+        var added = List.copyOf(Sets.difference(rules, present));
+        var removed = List.copyOf(Sets.difference(present, rules));
         // A new role may make up for the caller's own rules, which the broker's plan could not know.
-        Stream.concat(added.stream(), comparison.has(Step.GRANT_ROLES) ? Stream.empty() : removed.stream())
+        var planned = Stream.concat(
+                        added.stream(), comparison.has(Step.GRANT_ROLES) ? Stream.empty() : removed.stream())
                 .limit(AclChange.RULES_PER_REQUEST)
-                .forEach(rule ->
-                        describe(rule, rules.contains(rule) ? planned.addAddBuilder() : planned.addRemoveBuilder()));
-        if (planned.getAddCount() + planned.getRemoveCount() > 0 && !comparison.has(Step.ROLES)) {
-            comparison.plan(planned.build());
-        }
-        comparison.add(
-                Step.ADD_RULES,
-                added.stream().map(rule -> "add the rule that " + rule).toList(),
-                () -> Lists.partition(added, AclChange.RULES_PER_REQUEST)
-                        .forEach(some -> access.alterRules(List.of(), some, false)));
-        comparison.add(
-                Step.REMOVE_RULES,
-                removed.stream().map(rule -> "remove the rule that " + rule).toList(),
-                () -> Lists.partition(removed, AclChange.RULES_PER_REQUEST)
-                        .forEach(some -> access.alterRules(some, List.of(), false)));
-    }
-
-    private static void describe(AccessRule rule, AclRule.Builder message) {
-        message.setResourceType(AclResourceType.valueOf(
-                        "ACL_RESOURCE_TYPE_" + rule.type().name()))
-                .setResource(rule.resource())
-                .setPrefix(rule.prefix())
-                .setPrincipal(rule.principal())
-                .setRole(rule.role())
-                .setHost(rule.host())
-                .setOperation(
-                        AclOperation.valueOf("ACL_OPERATION_" + rule.operation().name()))
-                .setDeny(!rule.allow());
-    }
-
-    private static List<AccessRule> without(Set<AccessRule> rules, Set<AccessRule> others) {
-        return rules.stream()
-                .filter(rule -> !others.contains(rule))
-                .sorted(Comparator.comparing(AccessRule::allow))
                 .toList();
+        if (!planned.isEmpty() && !comparison.has(Step.ROLES)) {
+            comparison.plan(request(planned));
+        }
+        add(Step.ADD_DENIALS, added.stream().filter(rule -> !rule.allow()).toList(), comparison);
+        add(Step.ADD_RULES, added.stream().filter(AccessRule::allow).toList(), comparison);
+        add(Step.REMOVE_RULES, removed.stream().filter(AccessRule::allow).toList(), comparison);
+        add(Step.REMOVE_DENIALS, removed.stream().filter(rule -> !rule.allow()).toList(), comparison);
+    }
+
+    private void add(Step step, List<AccessRule> changed, Comparison comparison) {
+        var calls = comparison.client().calls();
+        comparison.add(
+                step,
+                changed.stream()
+                        .map(rule -> (rules.contains(rule) ? "add" : "remove") + " the rule that " + rule)
+                        .toList(),
+                () -> Lists.partition(changed, AclChange.RULES_PER_REQUEST)
+                        .forEach(some -> calls.call(AccessServiceGrpc.getAlterRulesMethod(), request(some))));
+    }
+
+    /// Adds those of the rules that are declared, and removes the others.
+    private AlterRulesRequest request(List<AccessRule> changed) {
+        var all = new LinkedHashSet<>(changed);
+        return AccessRequests.alterRules(Sets.difference(all, rules), Sets.intersection(all, rules), false);
     }
 
     /// Adds the keys that declare these rules.

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /// @param subject such as "topic orders"
 /// @param differences a line for each, without the subject
 public record Change(Step step, String subject, List<String> differences, Runnable calls) {
-    /// The order of the changes. A right or a token is taken away only when its replacement works.
+    /// The order of the changes. A right or a token is taken away only when its replacement works. Denials
+    /// come first and go last, because one may limit the rules of another user or role.
     public enum Step {
         SCHEMA_LEVELS,
         SCHEMAS,
@@ -21,11 +22,13 @@ public record Change(Step step, String subject, List<String> differences, Runnab
         TOPICS,
         QUEUES,
         ROLES,
+        ADD_DENIALS,
         ADD_RULES,
         GRANT_ROLES,
         ADD_LOGINS,
         REVOKE_ROLES,
         REMOVE_RULES,
+        REMOVE_DENIALS,
         REVOKE_TOKENS
     }
 

@@ -1,6 +1,7 @@
 package io.weirlog.cli.declare;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WeirlogException;
@@ -8,18 +9,12 @@ import io.weirlog.v1.PlanTone;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Collects the changes that one declared thing needs.
 public record Comparison(Declaration declaration, Target target, String subject, List<Change> changes) {
     public WeirlogClient client() {
         return target.client();
-    }
-
-    /// Returns the names that the files declare in a section.
-    public Set<String> declared(String section) {
-        return declaration.names(section);
     }
 
     public void warn(String text) {
@@ -30,6 +25,15 @@ public record Comparison(Declaration declaration, Target target, String subject,
     public void add(Change.Step step, List<String> differences, Runnable calls) {
         if (!differences.isEmpty()) {
             changes.add(new Change(step, subject, differences, calls));
+        }
+    }
+
+    /// Adds a change that consists of one request, which the broker checks now.
+    public <Q extends Message> void add(
+            Change.Step step, List<String> differences, MethodDescriptor<Q, ?> method, Q request) {
+        if (!differences.isEmpty()) {
+            plan(request);
+            add(step, differences, () -> client().calls().call(method, request));
         }
     }
 

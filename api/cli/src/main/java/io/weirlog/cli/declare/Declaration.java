@@ -78,7 +78,8 @@ public final class Declaration {
         return names.isEmpty();
     }
 
-    Set<String> names(String section) {
+    /// Returns the names that the files declare in a section.
+    public Set<String> names(String section) {
         return names.getOrDefault(section, Map.of()).keySet();
     }
 

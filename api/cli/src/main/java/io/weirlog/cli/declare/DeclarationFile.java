@@ -7,7 +7,6 @@ import io.weirlog.server.input.MalformedInput;
 import io.weirlog.server.input.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +17,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.parser.ParserException;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /// A YAML file and its faults. Only the tree of nodes is read, so a file can never instantiate a class.
 record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) {
@@ -40,10 +45,6 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
     }
 
     List<Entry> documents(InputStream standardInput) {
-        var options = new LoaderOptions();
-        options.setCodePointLimit(BYTES_MAX);
-        options.setMaxAliasesForCollections(ALIASES_MAX);
-        options.setMergeOnCompose(true);
         var text = "";
         var documents = new ArrayList<Entry>();
         try (var input = isStandardInput() ? standardInput : Files.newInputStream(path)) {
@@ -52,9 +53,10 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
                 throw new IOException("it is larger than " + Units.showBytes(BYTES_MAX));
             }
             text = TextFiles.text(bytes);
-            new Yaml(options)
-                    .composeAll(new StringReader(text))
-                    .forEach(root -> documents.add(new Entry(this, null, "", root, root)));
+            for (var composer = composer(text); composer.checkNode(); ) {
+                var root = composer.getNode();
+                documents.add(new Entry(this, null, "", root, root));
+            }
         } catch (MalformedInput malformed) {
             fault(malformed.line(), malformed.problem() + ": save it as UTF-8");
         } catch (MarkedYAMLException malformed) {
@@ -76,6 +78,23 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
         }
         documents.removeIf(Entry::isNull);
         return documents;
+    }
+
+    private static Composer composer(String text) {
+        var options = new LoaderOptions();
+        options.setCodePointLimit(BYTES_MAX);
+        options.setMaxAliasesForCollections(ALIASES_MAX);
+        options.setMergeOnCompose(true);
+        return new Composer(new ParserImpl(new StreamReader(text), options), new Resolver(), options) {
+            // The library would merge a mapping into itself forever.
+            @Override
+            protected void composeMappingChildren(List<NodeTuple> children, MappingNode node) {
+                super.composeMappingChildren(children, node);
+                if (node.isTwoStepsConstruction()) {
+                    throw new ParserException(null, null, "an anchor contains itself", node.getStartMark());
+                }
+            }
+        };
     }
 
     /// Names the first character that a word processor has put in place of a space or a quote.

@@ -102,8 +102,9 @@ public final class Entry {
         if (!(value instanceof ScalarNode scalar) || isNull()) {
             throw new IllegalArgumentException(isNull() ? "has no value" : "must be a single value");
         }
-        // A rule would take a word processor's quotes as part of a name, and match nothing.
-        refuse(DeclarationFile.lookalike(scalar.isPlain() ? scalar.getValue() : ""));
+        // A rule would take a word processor's quotes as part of a name, and match nothing. Later in the text they
+        // are punctuation, around which Helm drops the user's own quotes.
+        refuse(DeclarationFile.lookalike(scalar.isPlain() ? scalar.getValue().replaceAll("(?<=.)\\p{P}", "") : ""));
         return scalar.getValue();
     }
 

@@ -61,7 +61,7 @@ public final class DeclaredQueues implements Section {
         var request = request(name, flags);
         flags.topics().keySet().stream()
                 .filter(topic -> !comparison.target().topics().containsKey(topic)
-                        && !comparison.declared("topics").contains(topic))
+                        && !comparison.declaration().names("topics").contains(topic))
                 .forEach(topic -> entry.at(TOPIC).fault("there is no topic " + topic + ": declare it under topics"));
         var wanted = values(request.getSetTopicsList(), request.getSettings());
         var present = describe(comparison.client(), name);

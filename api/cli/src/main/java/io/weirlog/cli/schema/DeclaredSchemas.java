@@ -1,6 +1,5 @@
 package io.weirlog.cli.schema;
 
-import io.grpc.Status;
 import io.weirlog.cli.declare.Change.Step;
 import io.weirlog.cli.declare.Comparison;
 import io.weirlog.cli.declare.Entry;
@@ -181,17 +180,9 @@ public final class DeclaredSchemas implements Section {
 
     @Override
     public Map<String, Map<String, Object>> export(WeirlogClient client, Consumer<String> omitted) {
-        List<SchemaVersion> latest;
-        try {
-            var selection =
-                    ListSchemaVersionsRequest.newBuilder().setLatestOnly(true).setIncludeSchemas(true);
-            latest = client.schemas().versions(selection.build());
-        } catch (WeirlogException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            return Map.of(); // The cluster has no registry.
-        }
+        var selection =
+                ListSchemaVersionsRequest.newBuilder().setLatestOnly(true).setIncludeSchemas(true);
+        var latest = client.schemas().versions(selection.build());
         var numbers = latest.stream().collect(Collectors.toMap(SchemaVersion::getSubject, SchemaVersion::getVersion));
         var exported = new TreeMap<String, Map<String, Object>>();
         for (var version : latest) {

@@ -81,7 +81,7 @@ public final class DeclaredTopics implements Section {
         try {
             comparison.validate(call);
         } catch (WeirlogException e) {
-            boolean isDeclared = comparison.declared("quotas").stream()
+            boolean isDeclared = comparison.declaration().names("quotas").stream()
                     .anyMatch(pattern -> topic.name().startsWith(pattern.replace("*", "")));
             if (e.reason() != ErrorReason.ERROR_REASON_QUOTA_FULL || !isDeclared) {
                 throw e;
@@ -128,8 +128,14 @@ public final class DeclaredTopics implements Section {
             return;
         }
         var client = comparison.client();
-        var present =
-                configs(client, entry.name()).stream().collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
+        var configs = client.admin().describeTopic(entry.name()).configs();
+        if (configs.isEmpty()) {
+            throw new IllegalArgumentException("you need the right describe-configs on the topic " + entry.name());
+        }
+        // A value that is only the default is set too, or it would change with the default.
+        var present = configs.stream()
+                .filter(config -> config.overridden() || !config.value().equals(wanted.get(config.key())))
+                .collect(Collectors.toMap(TopicConfig::key, TopicConfig::value));
         var differences = Comparison.differences(withUnits(present), withUnits(wanted));
         if (differences.isEmpty()) {
             return;
@@ -154,14 +160,6 @@ public final class DeclaredTopics implements Section {
             }
         });
         comparison.add(Step.TOPICS, differences, () -> client.admin().alterTopic(entry.name(), wanted, Set.of()));
-    }
-
-    private static List<TopicConfig> configs(WeirlogClient client, String topic) {
-        var configs = client.admin().describeTopic(topic).configs();
-        if (configs.isEmpty()) {
-            throw new IllegalArgumentException("you need the right describe-configs on the topic " + topic);
-        }
-        return configs;
     }
 
     private static Map<String, String> withUnits(Map<String, String> configs) {
@@ -191,7 +189,11 @@ public final class DeclaredTopics implements Section {
 
     private static Map<String, Object> export(WeirlogClient client, TopicListing topic, Consumer<String> omitted) {
         var own = new TreeMap<String, String>();
-        for (var config : configs(client, topic.name())) {
+        var configs = client.admin().describeTopic(topic.name()).configs();
+        if (configs.isEmpty()) {
+            omitted.accept("the configs of topic " + topic.name() + ", which need the right describe-configs");
+        }
+        for (var config : configs) {
             if (config.overridden() && !OfflineChecks.isState(config.key())) {
                 OfflineChecks.config(config.key(), config.value())
                         .ifPresentOrElse(
