@@ -138,12 +138,16 @@ final class Offsets {
                         .mapToLong(offset -> RequestChecks.bytes(offset.note()))
                         .sum()
                 <= GroupConfig.NOTES_TOGETHER_BYTES_MAX;
+        var fresh = set.offsets().stream()
+                .filter(offset -> !isDone && !isStored(id, offset, set.request()))
+                .toList();
+        var noRoom = claimAll(set, fresh, changes);
         var results = new ArrayList<GroupReply.OffsetSet>();
         for (var offset : set.offsets()) {
             results.add(
                     isDone || isStored(id, offset, set.request())
                             ? done(id, offset, set.request(), changes.caller())
-                            : set(set, offset, changes));
+                            : set(set, offset, noRoom, changes));
             if (!isSmall) {
                 changes.endPart();
             }
@@ -156,13 +160,36 @@ final class Offsets {
         return new GroupReply.OffsetsSet(results);
     }
 
-    private GroupReply.OffsetSet set(GroupRequest.SetOffsets set, GroupRequest.OffsetCommit offset, Changes changes) {
+    /// Makes room for all offsets at once, so that a limit cannot stop a seek midway.
+    private Optional<GroupReply.Refused> claimAll(
+            GroupRequest.SetOffsets set, List<GroupRequest.OffsetCommit> offsets, Changes changes) {
+        var id = set.group();
+        var valid = offsets.stream()
+                .filter(offset ->
+                        problem(id, Optional.empty(), offset, changes.caller()).isEmpty())
+                .toList();
+        long added = valid.stream()
+                .filter(offset -> committed(id, offset.partition()).isEmpty())
+                .count();
+        int held = store.group(id)
+                .map(group -> group.offsets().size() + group.pendingCount())
+                .orElse(0);
+        if (added > 0 && held + added > GroupConfig.OFFSETS_PER_GROUP_MAX) {
+            return Optional.of(offsetLimit());
+        }
+        return set.validateOnly() ? Optional.empty() : claim(id, valid, changes);
+    }
+
+    private GroupReply.OffsetSet set(
+            GroupRequest.SetOffsets set,
+            GroupRequest.OffsetCommit offset,
+            Optional<GroupReply.Refused> noRoom,
+            Changes changes) {
         var id = set.group();
         var previous = committed(id, offset.partition())
                 .map(known -> OptionalLong.of(known.nextOffset()))
                 .orElseGet(OptionalLong::empty);
-        var problem = problem(id, Optional.empty(), offset, changes.caller())
-                .or(() -> set.validateOnly() ? Optional.empty() : claim(id, offset, Optional.empty(), changes));
+        var problem = problem(id, Optional.empty(), offset, changes.caller()).or(() -> noRoom);
         if (problem.isPresent()) {
             return new GroupReply.OffsetSet(previous, OptionalLong.empty(), problem);
         }
@@ -280,7 +307,7 @@ final class Offsets {
         }
         var group = store.group(id);
         if (group.isPresent() && !hasRoom(group.get(), partition)) {
-            return Optional.of(RequestChecks.limit("committed offsets of a group", GroupConfig.OFFSETS_PER_GROUP_MAX));
+            return Optional.of(offsetLimit());
         }
         if (by.isPresent() && holdsPredecessor(store.existing(id), by.get().member(), partition)) {
             return Optional.of(RequestChecks.refused(
@@ -305,6 +332,10 @@ final class Offsets {
                 && !current.ownsSince(partition, current.epoch())
                 && (topics.topics().hasPredecessor(current.assigned(), partition)
                         || topics.topics().hasPredecessor(current.revoking(), partition));
+    }
+
+    private static GroupReply.Refused offsetLimit() {
+        return RequestChecks.limit("committed offsets of a group", GroupConfig.OFFSETS_PER_GROUP_MAX);
     }
 
     private static boolean hasRoom(Group group, TopicPartition partition) {
@@ -393,21 +424,10 @@ final class Offsets {
             GroupRequest.OffsetCommit offset,
             Optional<GroupRequest.Transaction> transaction,
             Changes changes) {
-        var committed = committed(id, offset.partition());
         if (transaction.isEmpty()) {
-            long formerBytes = committed.isPresent()
-                    ? Footprints.offset(id, committed.get().note())
-                    : 0;
-            long moreBytes = Footprints.offset(id, offset.note()) - formerBytes;
-            // A full heap stops neither a group that has the offset, nor a restore.
-            return committed.isPresent()
-                            || topics.topics()
-                                    .topic(offset.partition().topicId())
-                                    .filter(Topics.Topic::isImporting)
-                                    .isPresent()
-                    ? memory.claimShare(id, moreBytes, changes)
-                    : memory.claim(id, moreBytes, changes);
+            return claim(id, List.of(offset), changes);
         }
+        var committed = committed(id, offset.partition());
         long bytes = Footprints.pending(id, offset.note());
         long moreBytes = bytes
                 - transactional
@@ -420,5 +440,24 @@ final class Offsets {
         return bytes <= Footprints.pending(id, committed.get().note())
                 ? memory.claimPending(id, moreBytes, changes)
                 : memory.claimShare(id, moreBytes, changes);
+    }
+
+    private Optional<GroupReply.Refused> claim(GroupId id, List<GroupRequest.OffsetCommit> offsets, Changes changes) {
+        long moreBytes = 0;
+        boolean needsHeap = false;
+        for (var offset : offsets) {
+            var committed = committed(id, offset.partition());
+            moreBytes += Footprints.offset(id, offset.note())
+                    - (committed.isPresent()
+                            ? Footprints.offset(id, committed.get().note())
+                            : 0);
+            // A full heap stops neither a group that has the offset, nor a restore.
+            needsHeap |= committed.isEmpty()
+                    && topics.topics()
+                            .topic(offset.partition().topicId())
+                            .filter(Topics.Topic::isImporting)
+                            .isEmpty();
+        }
+        return needsHeap ? memory.claim(id, moreBytes, changes) : memory.claimShare(id, moreBytes, changes);
     }
 }

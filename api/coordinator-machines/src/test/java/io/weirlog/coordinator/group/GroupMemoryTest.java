@@ -69,6 +69,21 @@ class GroupMemoryTest {
         throw new AssertionError("nothing is refused");
     }
 
+    @Test
+    void aSeekThatOutgrowsTheShareSetsNoOffset() {
+        var offsets = IntStream.range(0, 4)
+                .mapToObj(partition -> new GroupRequest.OffsetCommit(orders(partition), 1, OptionalInt.empty(), NOTE))
+                .toList();
+        fill(i -> commit("filler-" + i, NOTE));
+        ask("shop", new GroupRequest.DeleteGroup(new GroupId("filler-0"), false));
+        ask("shop", new GroupRequest.DeleteGroup(new GroupId("filler-1"), false));
+        int records = bench.log.size();
+        var seek = new GroupRequest.SetOffsets(new GroupId("seeker"), offsets, false, Optional.empty());
+        var reply = bench.ask(GroupReply.OffsetsSet.class, new GroupRequest.From(Caller.grpc("shop"), seek));
+        assertTrue(reply.results().stream().allMatch(one -> one.refused().isPresent()), reply::toString);
+        assertEquals(records, bench.log.size());
+    }
+
     private void assertOthersWork() {
         assertEquals(Optional.empty(), ask("bank", commit("bank-tool", NOTE)));
         assertEquals(Optional.empty(), ask("bank", join("bank", "a", Subscription.of("orders"))));
