@@ -216,7 +216,7 @@ class Job(_message.Message):
     def __init__(self, receipt: _Optional[bytes] = ..., topic: _Optional[str] = ..., partition: _Optional[int] = ..., record: _Optional[_Union[_common_pb2.ConsumedRecord, _Mapping]] = ..., attempt: _Optional[int] = ..., suspect: bool = ...) -> None: ...
 
 class JobPage(_message.Message):
-    __slots__ = ["jobs", "letter_offsets"]
+    __slots__ = ["jobs", "kicked_letters", "letter_offsets"]
     class LetterOffsetsEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -225,10 +225,12 @@ class JobPage(_message.Message):
         value: int
         def __init__(self, key: _Optional[int] = ..., value: _Optional[int] = ...) -> None: ...
     JOBS_FIELD_NUMBER: _ClassVar[int]
+    KICKED_LETTERS_FIELD_NUMBER: _ClassVar[int]
     LETTER_OFFSETS_FIELD_NUMBER: _ClassVar[int]
     jobs: _containers.RepeatedCompositeFieldContainer[ListedJob]
+    kicked_letters: _containers.RepeatedCompositeFieldContainer[QueuePosition]
     letter_offsets: _containers.ScalarMap[int, int]
-    def __init__(self, jobs: _Optional[_Iterable[_Union[ListedJob, _Mapping]]] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ...) -> None: ...
+    def __init__(self, jobs: _Optional[_Iterable[_Union[ListedJob, _Mapping]]] = ..., letter_offsets: _Optional[_Mapping[int, int]] = ..., kicked_letters: _Optional[_Iterable[_Union[QueuePosition, _Mapping]]] = ...) -> None: ...
 
 class JobQuery(_message.Message):
     __slots__ = ["max_jobs", "states", "topics"]

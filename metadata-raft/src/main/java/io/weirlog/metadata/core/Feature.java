@@ -148,6 +148,8 @@ public enum Feature {
     SITES(7, "A standby refuses new topics, and a primary closes itself when it learns of a failover."),
     /// A mirror's copy holds open transactions and their markers, and coordinators pause commits for it (ADR 181).
     COPIED_TRANSACTIONS(7, "A failover keeps each transaction whole or not at all."),
+    /// A queue's cursor names the dead letters that were kicked before older ones.
+    SINGLE_KICKS(7, "One dead job can be kicked alone."),
     /// A token's record has its lifetime.
     TOKEN_LIFETIMES(7, "The warning before a token's end leaves out short-lived tokens."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the

@@ -34,7 +34,7 @@ final class QueueKickCommand extends NamedQueueCommand {
             names = "--job",
             paramLabel = JobName.LABEL,
             converter = JobName.Converter.class,
-            description = "Only this dead job, such as mail.dead-0@4, and the older ones of its partition.")
+            description = "Only this dead job, such as mail.dead-0@4.")
     private Optional<JobName> job = Optional.empty();
 
     @Option(names = "--dry-run", description = "Only show the plan.")

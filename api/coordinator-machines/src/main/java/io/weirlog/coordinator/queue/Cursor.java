@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A queue's stored position in one partition. Each record before it is in a [Slot], in a [Page] or finished.
+/// A queue's stored position in one partition. Each record before it is in a [Slot], in a [Page] or finished, and so
+/// is each of [Marks#singles].
 ///
 /// Leases and generations take their numbers from one counter of the queue. Each new number is stored in the cursor
 /// that it concerns, so the largest `serial` restores the counter.
@@ -24,15 +25,17 @@ public record Cursor(
     /// @param repeatsBefore the offset from which a seek has moved the cursor back; otherwise 0
     /// @param dropped the ascending offsets of jobs that an operator dropped while they had no slot
     /// @param began see [StartOffsets]
-    public record Marks(long repeatsBefore, List<Long> dropped, OptionalLong began) {
+    /// @param singles the ascending offsets of dead letters that were kicked alone, and opened ahead of the cursor
+    public record Marks(long repeatsBefore, List<Long> dropped, OptionalLong began, List<Long> singles) {
         public static final Marks NONE = new Marks(0, List.of());
 
         public Marks {
             dropped = List.copyOf(dropped);
+            singles = List.copyOf(singles);
         }
 
         public Marks(long repeatsBefore, List<Long> dropped) {
-            this(repeatsBefore, dropped, OptionalLong.empty());
+            this(repeatsBefore, dropped, OptionalLong.empty(), List.of());
         }
     }
 

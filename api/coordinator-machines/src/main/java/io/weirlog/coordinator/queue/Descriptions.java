@@ -113,7 +113,7 @@ final class Descriptions {
                 topicOf(source.partition(), topics),
                 source.partition(),
                 source.ofDeadTopic(),
-                firstOpen.map(span -> new Offset(span.start())).or(() -> cursor),
+                firstOpen.map(_ -> new Offset(source.start())).or(() -> cursor),
                 cursor,
                 // `retention.queue` deletes nothing without the epoch. The recovery may already have ended elsewhere,
                 // with a fork that this coordinator has not followed yet (M7).

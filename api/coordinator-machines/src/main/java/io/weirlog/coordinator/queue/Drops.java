@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -50,7 +51,7 @@ final class Drops {
                 .anyMatch(open -> open.slot().state() instanceof Slot.Pending)) {
             return new QueueReply.Refused(QueueError.RECEIPT_PENDING, "the job is pending in a transaction: try again");
         }
-        return offset < cursor.value()
+        return offset < cursor.value() || source.singles().contains(offset)
                 ? new QueueReply.Controlled(finish(source, offset, changes))
                 : mark(source, offset, changes);
     }
@@ -165,7 +166,7 @@ final class Drops {
 
     private static void store(Source source, List<Long> dropped, Changes changes) {
         var cursor = source.cursor();
-        source.store(
-                cursor.with(cursor.totals(), new Cursor.Marks(cursor.marks().repeatsBefore(), dropped)), changes);
+        var marks = new Cursor.Marks(cursor.marks().repeatsBefore(), dropped, OptionalLong.empty(), source.singles());
+        source.store(cursor.with(cursor.totals(), marks), changes);
     }
 }

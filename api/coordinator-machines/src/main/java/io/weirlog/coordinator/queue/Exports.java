@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Describes a queue's [Progress] for mirrors and restores. [Imports] applies it.
 final class Exports {
@@ -51,15 +52,27 @@ final class Exports {
                     parked.first(), parked.offsets(), Optional.of(parked.page().sequence())));
         }
         var progress = new Progress(
-                source.firstOpen().map(Slot.Span::start).orElse(source.offset()),
+                source.start(),
                 source.offset(),
                 queue.settings().ordered(),
                 open,
                 kick(queue, source),
-                source.cursor().marks().dropped(),
+                dropped(source),
                 queue.growths().of(source, topics),
                 slots.stream().anyMatch(slot -> slot.state() instanceof Slot.Pending));
         return Optional.of(progress).filter(one -> !one.isPlain());
+    }
+
+    /// An import has no singles. An unfinished one is a dead letter again, and a finished one must not run twice.
+    private static List<Long> dropped(Source source) {
+        var finished = source.singles().stream()
+                .filter(at -> at >= source.offset()
+                        && source.slots(at, at + 1).isEmpty()
+                        && !source.pages().contains(at));
+        return Stream.concat(source.cursor().marks().dropped().stream(), finished)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static List<Progress.Jobs> ofSlots(List<Slot> slots, int attemptsMax) {

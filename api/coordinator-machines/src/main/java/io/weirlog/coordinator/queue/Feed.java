@@ -59,6 +59,17 @@ final class Feed {
         due.set(source.partition(), changes.nowMillis());
     }
 
+    /// Ends the long pause of a dead topic that had no letters.
+    void watch(Source source, Changes changes) {
+        long soon = changes.nowMillis() + paced(REFRESH_MILLIS, changes);
+        if (source.lookahead().inFlight().isEmpty()
+                && source.lookahead().trouble().isEmpty()) {
+            due.set(
+                    source.partition(),
+                    Math.min(soon, due.atMillis(source.partition()).orElse(soon)));
+        }
+    }
+
     void stop(Source source) {
         expected.remove(source.partition());
         source.lookahead().reset();
@@ -228,9 +239,13 @@ final class Feed {
         source.lookahead().learn(offer.gaps());
         dropBefore(source, offer.logStart().value(), changes);
         StartOffsets.follow(source, offer.logStart().value(), changes);
-        source.lookahead().accept(demand, offer, recordsTarget());
+        source.lookahead().accept(demand, offer.without(source.singles()), recordsTarget());
         queue.candidates().add(source);
-        due.set(source.partition(), changes.nowMillis() + paced(REFRESH_MILLIS, changes));
+        // Most dead topics have no letters. They are polled only for those that a client writes.
+        boolean isIdle = source.ofDeadTopic()
+                && queue.meta().letters() == 0
+                && source.backlog().lag() == 0;
+        due.set(source.partition(), changes.nowMillis() + paced(isIdle ? Demand.WAIT_MILLIS : REFRESH_MILLIS, changes));
         consumed(source, changes);
     }
 
@@ -286,7 +301,8 @@ final class Feed {
             // If offers remain, the leader's answer refers to their end and not to the cursor. The next demand
             // validates the cursor.
             if (ahead.isEmpty()) {
-                rewind(source, cursor.position().truncated(leader), changes);
+                var position = cursor.position().truncated(leader);
+                rewind(source, position, position.offset(), changes);
             }
         }
         restart(source, changes);
@@ -301,20 +317,21 @@ final class Feed {
         if (cursor.unresolved().orElse(null) instanceof Start.At(var start) && start.isAfter(cut.end())) {
             source.store(source.cursor().at(Position.at(fork.offset())), changes);
         } else if (cursor.unresolved().isEmpty() && cursor.position().offset() >= fork.offset()) {
-            rewind(source, Position.at(fork.offset()), changes);
+            rewind(source, Position.at(fork.offset()), fork.offset(), changes);
         }
         restart(source, changes);
     }
 
-    private void rewind(Source source, Position position, Changes changes) {
+    /// Stores the position, and counts the open jobs at and after `from` as truncated.
+    void rewind(Source source, Position position, long from, Changes changes) {
         var lost = new ArrayList<OpenSlot>();
-        for (var open : source.slots(position.offset(), Long.MAX_VALUE)) {
-            lost.add(queue.slots().carve(open, position.offset(), Long.MAX_VALUE, changes));
+        for (var open : source.slots(from, Long.MAX_VALUE)) {
+            lost.add(queue.slots().carve(open, from, Long.MAX_VALUE, changes));
         }
-        long records = lost.stream().mapToLong(OpenSlot::count).sum()
-                + source.pages().jobsBetween(position.offset(), Long.MAX_VALUE);
+        long records =
+                lost.stream().mapToLong(OpenSlot::count).sum() + source.pages().jobsBetween(from, Long.MAX_VALUE);
         source.store(source.cursor().at(position).counting(Totals.Kind.GONE_BY_TRUNCATION, records), changes);
         queue.slots().freeVoid(lost, changes);
-        queue.pages().removeVoid(source, position.offset(), changes);
+        queue.pages().removeVoid(source, from, changes);
     }
 }

@@ -9,6 +9,7 @@ import io.weirlog.coordinator.queue.message.Start;
 import io.weirlog.coordinator.queue.message.Totals;
 import io.weirlog.coordinator.queue.message.Totals.Intake;
 import io.weirlog.coordinator.queue.message.Totals.Kind;
+import java.util.List;
 import java.util.Optional;
 
 /// Accounts for the jobs of one partition (Q3):
@@ -75,7 +76,8 @@ final class JobCounts {
         return new Cursor.Marks(
                 Math.min(marks.repeatsBefore(), end),
                 marks.dropped().stream().filter(offset -> offset < end).toList(),
-                marks.began());
+                marks.began(),
+                marks.singles().stream().filter(offset -> offset < end).toList());
     }
 
     /// Returns the totals, with the unread jobs counted as having entered the queue.
@@ -178,7 +180,7 @@ final class JobCounts {
         if (source.ofDeadTopic()) {
             return moved.with(
                     gone(withUnread(0), Kind.GONE_BY_SEEK, source.backlog().lag(), dropped()),
-                    new Cursor.Marks(0, dropped, moved.marks().began()));
+                    new Cursor.Marks(0, dropped, moved.marks().began(), List.of()));
         }
         long reopened = openFrom(target);
         long reached = Math.max(position(), source.cursor().marks().repeatsBefore());
@@ -258,8 +260,13 @@ final class JobCounts {
     void truncated(Offset end, Changes changes) {
         explainMissing(Kind.GONE_BY_TRUNCATION, changes);
         var marks = marksBefore(end.value());
+        long ahead = Math.max(end.value(), source.offset());
+        boolean losesSingles = ahead < source.reach();
         if (!marks.equals(source.cursor().marks())) {
             source.store(source.cursor().with(source.cursor().totals(), marks), changes);
+        }
+        if (losesSingles) {
+            queue.feed().rewind(source, source.cursor().position(), ahead, changes);
         }
     }
 

@@ -29,6 +29,7 @@ final class JobListing {
     static JobList list(WorkQueue queue, JobList.Query query, Topics topics) {
         var sources = new TreeMap<Place, Source>(Place.ORDER);
         var letterOffsets = new TreeMap<Integer, Long>();
+        var kickedLetters = new ArrayList<Place>();
         for (var source : queue.sources()) {
             var topic = Descriptions.topicOf(source.partition(), topics);
             int partition = source.partition().partition();
@@ -39,6 +40,7 @@ final class JobListing {
                 sources.put(resumes ? query.from() : new Place(topic, partition, 0), source);
                 if (source.ofDeadTopic()) {
                     letterOffsets.put(partition, LetterScan.firstUnkicked(source));
+                    source.singles().forEach(offset -> kickedLetters.add(new Place(topic, partition, offset)));
                 }
             }
         }
@@ -52,7 +54,7 @@ final class JobListing {
                 jobs.addAll(listing.found.values());
             }
         });
-        return new JobList(jobs, letterOffsets);
+        return new JobList(jobs, letterOffsets, kickedLetters);
     }
 
     private void addSlots() {
@@ -122,7 +124,8 @@ final class JobListing {
         for (long offset = Math.max(start, from.offset()); offset < end && fits(offset); offset++) {
             if (!source.cursor().marks().dropped().contains(offset)) {
                 var place = new Place(from.topic(), from.partition(), offset);
-                found.put(offset, new Job(place, like.state(), like.attempts(), like.holder(), like.dueWallMillis()));
+                found.putIfAbsent(
+                        offset, new Job(place, like.state(), like.attempts(), like.holder(), like.dueWallMillis()));
                 if (found.size() > jobsMax) {
                     found.pollLastEntry();
                 }

@@ -74,7 +74,7 @@ final class Kicks {
             return Optional.empty();
         }
         long left = kicked(true) + owed(true);
-        if (left == 0 && kick.through().isPresent() && owed(false) > 0) {
+        if (left == 0 && kick.single().isPresent() && owed(false) > 0) {
             return Optional.of(busy("an earlier kick is still looking for its letters"));
         }
         return left > 0 ? Optional.of(busy("a redrive has %d letters left".formatted(left))) : Optional.empty();
@@ -94,7 +94,7 @@ final class Kicks {
                 .sum();
     }
 
-    private QueueReply busy(String why) {
+    QueueReply busy(String why) {
         return new QueueReply.Refused(
                 QueueError.BUSY, "queue '%s' cannot kick now: %s; try again later".formatted(queue.name(), why));
     }
@@ -202,13 +202,13 @@ final class Kicks {
         if (waiting.isEmpty() && meta.kicks() > 0) {
             begun.restrictTo(meta.letterState().owed().ends());
         }
-        through().ifPresent(last -> begun.restrictTo(List.of(new LetterState.Place(last.partition(), last.end()))));
+        single().ifPresent(last -> begun.restrictTo(List.of(new LetterState.Place(last.partition(), last.end()))));
         return Optional.of(begun);
     }
 
-    private Optional<QueueRequest.Through> through() {
+    private Optional<QueueRequest.Single> single() {
         return Optional.ofNullable(waiting.peekFirst())
-                .flatMap(first -> first.kick().through());
+                .flatMap(first -> first.kick().single());
     }
 
     /// Returns how many already kicked letters a redrive takes over: those that have reached no worker.
@@ -217,10 +217,9 @@ final class Kicks {
     }
 
     private void finish(LetterScan over, Changes changes) {
-        var through = through();
-        if (through.isPresent()) {
+        if (single().isPresent()) {
             var waiter = waiting.removeFirst();
-            changes.reply(waiter.number(), kickThrough(waiter.kick(), through.get(), over, changes));
+            changes.reply(waiter.number(), SingleKicks.kick(queue, waiter.kick(), over, changes));
             return;
         }
         if (!waiting.isEmpty() || queue.meta().kicks() == 0) {
@@ -245,21 +244,6 @@ final class Kicks {
                 }
             }
         }
-    }
-
-    /// Kicks nothing unless the scan has ended at the named letter.
-    private QueueReply kickThrough(
-            QueueRequest.Kick kick, QueueRequest.Through last, LetterScan over, Changes changes) {
-        if (over.trouble().isPresent()) {
-            return busy(over.trouble().get());
-        }
-        long count = over.counted().stream().anyMatch(each -> each.end() == last.end()) ? over.found() : 0;
-        if (count > 0 && !last.onlyCounts()) {
-            queue.store(queue.meta().remembering(kick.request(), count), changes);
-            storeRanges(over, false, Optional.empty(), changes);
-            queue.letters().store(Math.max(0, queue.meta().letters() - count), 0, changes);
-        }
-        return new QueueReply.Kicked(count);
     }
 
     private static long unlocated(LetterScan over, long expected) {

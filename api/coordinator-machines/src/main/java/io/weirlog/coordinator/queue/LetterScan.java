@@ -28,6 +28,7 @@ final class LetterScan {
     private final LongSupplier tickets;
     private final Map<TopicPartition, Part> parts = new TreeMap<>();
     private long found;
+    private Optional<Offer.Run> lastRun = Optional.empty();
     private long progressMillis;
     private String trouble = "a leader does not answer";
 
@@ -50,6 +51,11 @@ final class LetterScan {
             next = from;
             counted = new Counted(source, 0, 0);
             askMillis = nowMillis;
+        }
+
+        boolean isUnchanged() {
+            var source = counted.source();
+            return from == firstUnkicked(source) && cursor.marks().singles().equals(source.singles());
         }
 
         boolean mayAsk() {
@@ -77,8 +83,7 @@ final class LetterScan {
 
     /// Lets a complete count go on to the present ends, unless a kick or a seek has outdated it.
     boolean resume(long nowMillis) {
-        if (!isCurrent()
-                || !parts.values().stream().allMatch(part -> part.from == firstUnkicked(part.counted.source()))) {
+        if (!isCurrent() || !parts.values().stream().allMatch(Part::isUnchanged)) {
             return false;
         }
         parts.values().forEach(part -> part.end = Long.MAX_VALUE);
@@ -121,6 +126,11 @@ final class LetterScan {
 
     long found() {
         return found;
+    }
+
+    /// Returns the run of the letter that was counted last.
+    Optional<Offer.Run> lastRun() {
+        return lastRun;
     }
 
     List<Counted> counted() {
@@ -197,12 +207,13 @@ final class LetterScan {
             queue.kicks().markTrimmed(true, changes);
         }
         part.end = Math.min(part.end, offer.end().value());
-        for (var run : offer.runs()) {
+        for (var run : offer.without(part.counted.source().singles()).runs()) {
             long start = run.start().value();
             long present = Math.clamp(part.end - start, 0, run.count());
             long letters = Math.min(present, goal - found);
             if (letters > 0) {
                 found += letters;
+                lastRun = Optional.of(run);
                 part.counted = new Counted(part.counted.source(), part.counted.letters() + letters, start + letters);
             }
             if (letters < present) {

@@ -110,6 +110,9 @@ final class Letters {
         boolean redriven = open.slot().death().equals(Optional.of(REDRIVEN));
         queue.settling().finish(open, redriven ? Totals.Kind.SKIPPED : Totals.Kind.DEAD, changes);
         if (!redriven && queue.settings().deadTopic().isPresent()) {
+            if (queue.meta().letters() == 0) {
+                queue.deadSources().forEach(source -> queue.feed().watch(source, changes));
+            }
             store(queue.meta().letters() + open.count(), queue.meta().kicks(), changes);
             queue.kicks().died();
         }
@@ -145,8 +148,8 @@ final class Letters {
         queue.kicks().recount(changes);
         if (exists) {
             source.store(source.cursor().with(KickRange.NONE), changes);
-            long offset = source.firstOpen().map(Slot.Span::start).orElse(source.offset());
-            if (source.cursor().unresolved().orElse(new Start.At(new Offset(offset))) instanceof Start.At(var start)) {
+            if (source.cursor().unresolved().orElse(new Start.At(new Offset(source.start())))
+                    instanceof Start.At(var start)) {
                 var meta = queue.meta();
                 queue.store(meta.with(meta.letterState().remembering(source.partition(), start.value())), changes);
             }

@@ -119,7 +119,7 @@ final class Losses {
         return source.cursor()
                 .unresolved()
                 .map(start -> start instanceof Start.At(var offset) ? offset.value() : 0L)
-                .orElseGet(() -> source.firstOpen().map(Slot.Span::start).orElse(source.offset()));
+                .orElseGet(source::start);
     }
 
     private LostJobs with(WorkQueue queue, Source source, LostJobs.Range range) {

@@ -130,7 +130,7 @@ final class Replay {
                     : 0;
             var parked = new Parked(page, source.get(), dueMillis);
             queue.pages().restore(parked);
-            queue.pages().remove(parked, source.get().offset(), Long.MAX_VALUE, changes);
+            queue.pages().remove(parked, source.get().reach(), Long.MAX_VALUE, changes);
         }
         return source.isPresent();
     }
@@ -147,7 +147,7 @@ final class Replay {
         }
         var source = found.get();
         long from = Math.max(span.start(), source.endOfOpen());
-        long to = Math.min(span.end(), source.offset());
+        long to = Math.min(span.end(), source.reach());
         if (from >= to) {
             return false;
         }

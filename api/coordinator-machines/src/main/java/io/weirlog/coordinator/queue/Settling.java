@@ -145,9 +145,7 @@ final class Settling {
     private Outcome outcomeWithoutSlot(Settlement settlement) {
         if (settlement.claim() instanceof Claim.Holder) {
             // A holder names no lease. As in Kafka, only the records before the first unfinished one count as settled.
-            long start = queue.source(settlement.partition())
-                    .map(source -> source.firstOpen().map(Slot.Span::start).orElseGet(source::offset))
-                    .orElse(0L);
+            long start = queue.source(settlement.partition()).map(Source::start).orElse(0L);
             return settlement.end() <= start ? Outcome.ALREADY_SETTLED : Outcome.STALE;
         }
         var cursor = queue.source(settlement.partition()).map(Source::cursor);
@@ -156,7 +154,8 @@ final class Settling {
                 && incarnation == queue.meta().incarnation()
                 && number > cursor.get().generation()
                 && number <= cursor.get().serial()
-                && settlement.end() <= cursor.get().position().offset();
+                && settlement.end()
+                        <= queue.source(settlement.partition()).orElseThrow().reach();
         return finished && !endsParkedJob(settlement) ? Outcome.ALREADY_SETTLED : Outcome.STALE;
     }
 

@@ -84,9 +84,23 @@ final class Source {
         return cursor;
     }
 
-    /// The first offset that was never opened.
+    /// The first offset that was never opened, apart from [#singles].
     long offset() {
         return cursor.position().offset();
+    }
+
+    /// The first offset that is not finished.
+    long start() {
+        return Math.min(offset(), firstOpen().map(Slot.Span::start).orElse(offset()));
+    }
+
+    List<Long> singles() {
+        return cursor.marks().singles();
+    }
+
+    /// One past the last offset that may be open.
+    long reach() {
+        return singles().isEmpty() ? offset() : Math.max(offset(), singles().getLast() + 1);
     }
 
     Lookahead lookahead() {
@@ -172,7 +186,7 @@ final class Source {
         store(cursor.at(cursor.position().advancedTo(next, epoch)), changes);
     }
 
-    /// The first unfinished records before the cursor, in a slot or parked.
+    /// The first unfinished records that are in a slot or parked.
     Optional<Slot.Span> firstOpen() {
         var open = Optional.ofNullable(slots.firstEntry())
                 .map(first -> first.getValue().span());

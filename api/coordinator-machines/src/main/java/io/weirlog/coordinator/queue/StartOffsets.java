@@ -57,6 +57,7 @@ final class StartOffsets {
                 ? cursor
                 : cursor.with(
                         cursor.totals(),
-                        new Cursor.Marks(marks.repeatsBefore(), marks.dropped(), OptionalLong.of(began)));
+                        new Cursor.Marks(
+                                marks.repeatsBefore(), marks.dropped(), OptionalLong.of(began), marks.singles()));
     }
 }

@@ -85,7 +85,7 @@ class LettersTest {
         bench.take(99).forEach(range -> bench.settle(range.settle(LeaseVerdict.DONE)));
         bench.pass(5000);
         put(bench.dead, 1);
-        bench.pass(5000);
+        bench.pass(10_000);
         assertFigures(1, 0, 0);
     }
 
@@ -98,23 +98,79 @@ class LettersTest {
         assertFigures(5, 4, 1);
     }
 
-    private long kickedThrough(long offset, boolean onlyCounts) {
-        var through = new QueueRequest.Through(bench.dead.id, offset + 1, onlyCounts);
-        return kicked(new QueueRequest.Kick(QUEUE, bench.id(), Long.MAX_VALUE, Optional.empty(), Optional.of(through)));
+    private QueueRequest kickingOnly(long offset, boolean onlyCounts) {
+        var single = new QueueRequest.Single(bench.dead.id, offset + 1, onlyCounts);
+        return new QueueRequest.Kick(QUEUE, bench.id(), Long.MAX_VALUE, Optional.empty(), Optional.of(single));
+    }
+
+    private void kickAlone(long... offsets) {
+        for (long offset : offsets) {
+            assertEquals(1, kicked(kickingOnly(offset, false)));
+        }
     }
 
     @Test
-    void aKickCanEndAtOneLetter() {
-        assertEquals(3, kickedThrough(2, true));
-        assertEquals(0, kickedThrough(10, false), "no letter");
+    void oneLetterIsKickedAloneAndRunsOnce() {
+        assertEquals(1, kicked(kickingOnly(2, true)));
+        assertEquals(0, kicked(kickingOnly(10, false)), "no letter");
         assertFigures(10, 0, 0);
-        assertEquals(1, kickedThrough(0, false));
-        assertEquals(2, kickedThrough(2, false));
-        assertEquals(0, kickedThrough(1, false), "kicked already");
+        var kick = kickingOnly(7, false);
+        assertEquals(List.of(1L, 1L), List.of(kicked(kick), kicked(kick)));
+        kickAlone(0, 3, 9);
+        assertEquals(0, kicked(kickingOnly(3, false)), "kicked already");
         bench.reload();
         bench.pass(5000);
-        assertFigures(7, 3, 0);
-        assertEquals("dead 0-3", bench.text(bench.take(99)));
+        assertFigures(6, 4, 0);
+        var taken = bench.take(99);
+        assertEquals("dead 0-1, dead 3-4, dead 7-8, dead 9-10", bench.text(taken));
+        bench.settle(taken.get(1).settle(LeaseVerdict.DONE));
+        bench.ask(new QueueRequest.Control(QUEUE, bench.id(), new Action.DropJob(bench.dead.id, new Offset(9))));
+        assertFigures(6, 2, 1);
+        assertEquals(6, kicked(kicking(99)));
+        assertEquals("dead 1-3, dead 4-7, dead 8-9", bench.text(bench.take(99)));
+        bench.reload();
+        assertFigures(0, 8, 1);
+    }
+
+    @Test
+    void aForkFreesTheOffsetOfALetterThatWasKickedAlone() {
+        kickAlone(2, 8);
+        bench.topics.fork("dead", 6, Map.of());
+        bench.announceTopics();
+        bench.reload();
+        bench.pass(5000);
+        assertFigures(9, 1, 1);
+        assertEquals("dead 2-3", bench.text(bench.take(99)));
+        assertEquals(9, kicked(kicking(99)));
+        assertEquals("dead 0-2, dead 3-10", bench.text(bench.take(99)));
+    }
+
+    @Test
+    void aWaitingLetterThatWasKickedAloneSurvivesALoadAndHidesNoOlderOne() {
+        kickAlone(5);
+        bench.settle(bench.take(99).getFirst().settle(new LeaseVerdict.Retry(OptionalLong.of(60_000), "")));
+        bench.reload();
+        bench.pass(70_000);
+        assertFigures(9, 1, 0);
+        assertTrue(
+                bench.describe().partitions().stream()
+                        .filter(one -> one.ofDeadTopic())
+                        .allMatch(one -> one.start().equals(Optional.of(Offset.ZERO))),
+                "a backup keeps the older letters");
+        assertEquals("dead 5-6", bench.text(bench.take(99)));
+    }
+
+    @Test
+    void aLetterThatWasKickedAloneCanDieAgainOrExpire() {
+        kickAlone(5);
+        bury(bench.take(99).getFirst());
+        bench.pass(5000);
+        assertFigures(10, 0, 0);
+        kickAlone(2, 8);
+        bench.dead.deleteBefore(6);
+        bench.pass(5000);
+        assertFigures(4, 1, 1);
+        assertEquals("dead 8-9", bench.text(bench.take(99)));
     }
 
     @Test

@@ -197,6 +197,7 @@ final class QueueRecordCodec {
                 .setFloor(cursor.position().floor())
                 .setRepeatsBefore(cursor.marks().repeatsBefore())
                 .addAllDroppedOffsets(cursor.marks().dropped())
+                .addAllSingleOffsets(cursor.marks().singles())
                 .setTotals(TotalsCodec.value(cursor.totals()));
         LetterCodec.add(cursor.kick(), record);
         cursor.marks().began().ifPresent(record::setFirstOffset);
@@ -274,7 +275,8 @@ final class QueueRecordCodec {
                 new Cursor.Marks(
                         record.getRepeatsBefore(),
                         record.getDroppedOffsetsList(),
-                        record.hasFirstOffset() ? OptionalLong.of(record.getFirstOffset()) : OptionalLong.empty()),
+                        record.hasFirstOffset() ? OptionalLong.of(record.getFirstOffset()) : OptionalLong.empty(),
+                        record.getSingleOffsetsList()),
                 LetterCodec.kick(record.getKick()));
     }
 }

@@ -9,7 +9,8 @@ import java.util.Set;
 /// One page of a queue's unfinished jobs, in the order of their places.
 ///
 /// @param letterOffsets for each partition of the dead topic, the offset at which the next kick begins
-public record JobList(List<Job> jobs, Map<Integer, Long> letterOffsets) {
+/// @param kickedLetters the letters after these offsets that were kicked alone
+public record JobList(List<Job> jobs, Map<Integer, Long> letterOffsets, List<Place> kickedLetters) {
     public static final int JOBS_MAX = 1000;
 
     /// The states of [QueueDescription.Backlog], where unread records are ready.

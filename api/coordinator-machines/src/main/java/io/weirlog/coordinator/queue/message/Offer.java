@@ -3,6 +3,7 @@ package io.weirlog.coordinator.queue.message;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.OffsetGaps;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +30,25 @@ public sealed interface Offer {
             implements Offer {
         public Records {
             runs = List.copyOf(runs);
+        }
+
+        /// Returns the offer as if these ascending offsets held no job.
+        public Records without(List<Long> offsets) {
+            if (offsets.isEmpty()) {
+                return this;
+            }
+            var kept = new ArrayList<Run>();
+            for (var run : runs) {
+                long first = run.start().value();
+                for (long offset : offsets) {
+                    if (first <= offset && offset < run.end().value()) {
+                        run.part(first, offset).ifPresent(kept::add);
+                        first = offset + 1;
+                    }
+                }
+                run.part(first, run.end().value()).ifPresent(kept::add);
+            }
+            return new Records(logStart, from, kept, next, lastEpoch, end, compactedAfter, gaps);
         }
 
         public Records(
@@ -93,6 +113,22 @@ public sealed interface Offer {
             return more == 0
                     ? this
                     : new Run(start, count, bytes, epoch, timestampMillis, keyHashes, compactedBefore + more);
+        }
+
+        private Optional<Run> part(long from, long to) {
+            int first = (int) (from - start.value());
+            int size = (int) (to - from);
+            var keys = keyHashes.size() > 1 ? keyHashes.subList(first, first + size) : keyHashes;
+            int share = (int) ((long) bytes * size / count);
+            return Optional.of(new Run(
+                            new Offset(from),
+                            size,
+                            share,
+                            epoch,
+                            timestampMillis,
+                            keys,
+                            first == 0 ? compactedBefore : 0))
+                    .filter(_ -> size > 0);
         }
 
         public boolean hasOneKey() {

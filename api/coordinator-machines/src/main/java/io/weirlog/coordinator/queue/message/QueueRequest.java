@@ -134,7 +134,7 @@ public sealed interface QueueRequest {
     /// Lets the queue read up to `count` more of its dead letters, as new jobs. Replies [QueueReply.Kicked].
     ///
     /// @param redriver present if this client has the letters appended to their original topics instead
-    record Kick(String queue, UUID request, long count, Optional<Configurer> redriver, Optional<Through> through)
+    record Kick(String queue, UUID request, long count, Optional<Configurer> redriver, Optional<Single> single)
             implements ToQueue {
         public Kick(String queue, UUID request, long count, Optional<Configurer> redriver) {
             this(queue, request, count, redriver, Optional.empty());
@@ -149,11 +149,11 @@ public sealed interface QueueRequest {
         }
     }
 
-    /// Limits a kick to one letter and the earlier ones of its partition, which a cursor cannot pass by.
+    /// Limits a kick to one letter.
     ///
     /// @param end one past the letter
     /// @param onlyCounts whether the kick changes nothing
-    record Through(TopicPartition partition, long end, boolean onlyCounts) {}
+    record Single(TopicPartition partition, long end, boolean onlyCounts) {}
 
     /// Replies [QueueReply.Accepted]. Waiting takes are refused.
     record Delete(String queue, UUID request) implements QueueRequest {}

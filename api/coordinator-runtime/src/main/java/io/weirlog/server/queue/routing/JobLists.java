@@ -8,6 +8,7 @@ import io.weirlog.v1.DescribeQueueRequest;
 import io.weirlog.v1.JobPage;
 import io.weirlog.v1.JobQuery;
 import io.weirlog.v1.JobState;
+import io.weirlog.v1.QueuePosition;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -48,18 +49,23 @@ public final class JobLists {
 
     static JobPage encode(JobList list) {
         var page = JobPage.newBuilder().putAllLetterOffsets(list.letterOffsets());
+        list.kickedLetters().forEach(place -> page.addKickedLetters(encode(place)));
         for (var job : list.jobs()) {
             var listed = page.addJobsBuilder()
+                    .setPosition(encode(job.place()))
                     .setState(encode(job.state()))
                     .setAttempts(job.attempts())
                     .setWorker(job.holder());
-            listed.getPositionBuilder()
-                    .setTopic(job.place().topic())
-                    .setPartition(job.place().partition())
-                    .setOffset(job.place().offset());
             job.dueWallMillis().ifPresent(millis -> listed.setRetryTime(ProtoTimes.timestamp(millis)));
         }
         return page.build();
+    }
+
+    private static QueuePosition.Builder encode(JobList.Place place) {
+        return QueuePosition.newBuilder()
+                .setTopic(place.topic())
+                .setPartition(place.partition())
+                .setOffset(place.offset());
     }
 
     private static JobState encode(JobList.State state) {

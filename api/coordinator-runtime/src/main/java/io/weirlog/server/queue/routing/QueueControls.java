@@ -3,9 +3,11 @@ package io.weirlog.server.queue.routing;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.Uuids;
 import io.weirlog.server.mover.LetterRights;
+import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.queue.LeaseMessages;
 import io.weirlog.server.queue.LetterCodec;
 import io.weirlog.server.queue.Queues;
@@ -26,8 +28,10 @@ import java.util.stream.Collectors;
 public final class QueueControls {
     private final QueueCalls calls;
     private final Queues queues;
+    private final TopicLookup topics;
 
-    QueueControls(QueueCalls calls, Queues queues) {
+    QueueControls(QueueCalls calls, Queues queues, TopicLookup topics) {
+        this.topics = topics;
         this.calls = calls;
         this.queues = queues;
     }
@@ -37,7 +41,7 @@ public final class QueueControls {
         var caller = LetterCodec.value(
                 LetterRights.configurer(RequestOrigin.current().client()));
         return change(request, rights)
-                .thenCompose(change -> request.getValidateOnly() && !change.hasCountThrough()
+                .thenCompose(change -> request.getValidateOnly() && !change.hasCheckKickJob()
                         ? RoutedQueues.CHECKED
                         : calls.call(
                                 QueueRpcs.CHANGE, change.setConfigurer(caller).build()))
@@ -58,9 +62,13 @@ public final class QueueControls {
             case RETRY_ALL -> requireAllTopics(request.getQueue(), rights).thenApply(_ -> change.setRetryAll(true));
             case DROP_JOB -> find(request.getQueue(), request.getDropJob()).thenApply(change::setDropJob);
             case RETRY_JOB -> find(request.getQueue(), request.getRetryJob()).thenApply(change::setRetryJob);
-            case KICK_JOB ->
-                find(request.getQueue(), request.getKickJob())
-                        .thenApply(request.getValidateOnly() ? change::setCountThrough : change::setKickThrough);
+            case KICK_JOB -> {
+                if (!Feature.SINGLE_KICKS.isIn(topics.image().featureLevel())) {
+                    throw ProblemException.invalid("to kick one job, first run `weirlog cluster upgrade`");
+                }
+                yield find(request.getQueue(), request.getKickJob())
+                        .thenApply(request.getValidateOnly() ? change::setCheckKickJob : change::setKickJob);
+            }
             case REDRIVE ->
                 queues.describe(request.getQueue()).thenApply(queue -> {
                     var settings = SettingsMessages.decode(queue);

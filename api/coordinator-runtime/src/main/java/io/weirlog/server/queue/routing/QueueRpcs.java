@@ -204,11 +204,11 @@ public final class QueueRpcs {
                         request,
                         message.getRedrive(),
                         Optional.of(LetterCodec.configurer(message.getConfigurer())));
-            case KICK_THROUGH, COUNT_THROUGH -> {
-                var job = message.hasKickThrough() ? message.getKickThrough() : message.getCountThrough();
-                var through = new QueueRequest.Through(
-                        LeaseMessages.decode(job.getPartition()), job.getOffset() + 1, message.hasCountThrough());
-                yield new QueueRequest.Kick(queue, request, Long.MAX_VALUE, Optional.empty(), Optional.of(through));
+            case KICK_JOB, CHECK_KICK_JOB -> {
+                var job = message.hasKickJob() ? message.getKickJob() : message.getCheckKickJob();
+                var single = new QueueRequest.Single(
+                        LeaseMessages.decode(job.getPartition()), job.getOffset() + 1, message.hasCheckKickJob());
+                yield new QueueRequest.Kick(queue, request, Long.MAX_VALUE, Optional.empty(), Optional.of(single));
             }
             case READ_CONFIGURERS -> new QueueRequest.Describe(queue);
             case READ_LOSSES_TOPIC_ID ->

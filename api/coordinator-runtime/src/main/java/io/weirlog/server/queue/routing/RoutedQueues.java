@@ -341,7 +341,7 @@ public final class RoutedQueues implements Queues {
     }
 
     public QueueControls controls() {
-        return new QueueControls(calls, this);
+        return new QueueControls(calls, this, topics);
     }
 
     static ChangeQueueRequest.Builder change(String queue) {

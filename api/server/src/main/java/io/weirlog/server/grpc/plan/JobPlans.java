@@ -193,9 +193,6 @@ final class JobPlans {
             return;
         }
         plan.say("Workers get " + job + " again, with new attempts.");
-        if (jobs > 1) {
-            plan.warn("Dead jobs are kicked in order, so they also get " + count(jobs - 1, "older dead job") + ".");
-        }
         plan.reports(done -> count(done.getJobs(), "job") + " kicked.");
     }
 

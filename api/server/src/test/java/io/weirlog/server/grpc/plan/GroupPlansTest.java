@@ -206,12 +206,12 @@ class GroupPlansTest {
     void aKickTakesOnlyTheJobsThatWereShown() {
         var queue = queue("kick");
         bury(queue, 3, 3);
-        var first = control(queue).setKickJob(job(queue.name() + ".dead", 0));
+        var first = control(queue).setKickJob(job(queue.name() + ".dead", 1));
         var all = plan(KickQueueRequest.newBuilder().setQueue(queue.name())).says("3 dead jobs");
         var redrive = plan(control(queue).setRedrive(ControlQueueRequest.Redrive.getDefaultInstance()));
         var last = queue.take(2);
-        assertDoneOnce(first, ".dead-0@0 again", "kicked already");
-        assertEquals(List.of("a"), TestQueue.texts(queue.take(1)));
+        assertDoneOnce(first, ".dead-0@1 again", "kicked already");
+        assertEquals(List.of("b"), TestQueue.texts(queue.take(1)));
         var rest = all.stale().says("2 dead jobs");
         redrive.says("3 dead jobs").stale().says("2 dead jobs");
 

@@ -105,7 +105,9 @@ export class Jobs extends Component {
       {next, header: `weirlog.dead.queue: ${name}`, isolation: 'read_committed', max_records: PAGE, decode: decoding()});
     const [failure] = Object.values(answer.errors ?? {});
     // The search also finds the letters of queues whose names begin with this one's.
-    return {jobs: answer.records.filter(record => told(record, 'queue') === name).map(record => dead(topic, record)),
+    const letters = answer.records.filter(record => told(record, 'queue') === name).map(record => dead(topic, record));
+    const kicked = new Set(listed.kicked_letters?.map(jobName));
+    return {jobs: letters.filter(job => !kicked.has(jobName(job.position))),
       next: answer.at_end ? undefined : answer.next,
       note: failure ? `Some may be missing: ${failure.message}`
         : offsets.length > PARTITIONS_MAX && `Only the first ${count(PARTITIONS_MAX)} partitions are listed.`};
