@@ -242,6 +242,7 @@ class ApplyCommandTest {
                 "topics: {a: {config: {mirror: x}}} | only Weirlog's tools set",
                 "topics:\\n  a:\\n    partitions:\u00a06\\n    config: {} | 3: has the character U+00A0",
                 "topics: &a {<<: *a, b: 1}     | 1: not YAML: an anchor contains itself",
+                "users: {a: {read: !env TOPIC}} | 1: not YAML: unknown tag !env",
                 "topics: {<<: {a: {}}, b: {}, b: {}} | 1: topics.b: is given twice",
                 "topics: {a: {partitions: 1e3}} | 1: topics.a.partitions: ",
                 "users: {a: {deny: yes}}       | 1: users.a.deny: must be true or false"

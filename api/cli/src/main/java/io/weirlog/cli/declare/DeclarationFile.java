@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.comments.CommentLine;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.parser.ParserException;
 import org.yaml.snakeyaml.parser.ParserImpl;
@@ -86,6 +88,16 @@ record DeclarationFile(Path path, Collection<Map.Entry<Integer, String>> found) 
         options.setMaxAliasesForCollections(ALIASES_MAX);
         options.setMergeOnCompose(true);
         return new Composer(new ParserImpl(new StreamReader(text), options), new Resolver(), options) {
+            // Nothing evaluates a tag such as !env or !include, so its argument would pass for the value.
+            @Override
+            protected Node composeScalarNode(String anchor, List<CommentLine> comments) {
+                var node = super.composeScalarNode(anchor, comments);
+                if (node.getTag().isSecondary()) {
+                    throw new ParserException(null, null, "unknown tag " + node.getTag(), node.getStartMark());
+                }
+                return node;
+            }
+
             // The library would merge a mapping into itself forever.
             @Override
             protected void composeMappingChildren(List<NodeTuple> children, MappingNode node) {
