@@ -175,21 +175,24 @@ class ChartPodsTest {
         }
     }
 
-    /// The brokers register one by one, and the first attempt finds no cluster.
+    /// Each call gets the next answer: an exit code of `apply`, or the brokers that are in (`+`) or out of service
+    /// (`-`).
     @ParameterizedTest
-    @CsvSource({"0", "2"})
-    void theDeclarationIsAppliedOnceAllBrokersHaveRegistered(int exitCode) throws Exception {
+    @CsvSource({"+ ++ ++- 1 0, 0", "+++ 2 +++, 2", "+++ 2 ++- 2 +-+ 0, 0"})
+    void theDeclarationWaitsForTheBrokers(String answers, int exitCode) throws Exception {
         var weirlog = """
             echo "$1" >>"$CALLS"
-            calls=$(wc -l <"$CALLS")
-            case $1$calls in broker*) echo BROKER && seq "$calls" ;; apply4) exit 1 ;; *) exit %d ;; esac
-            """.formatted(exitCode);
+            answer=$(echo "$ANSWERS" | cut -d ' ' -f "$(wc -l <"$CALLS")")
+            [ "$1" = broker ] || exit "$answer"
+            echo "BROKER$answer" | sed 's/-/\\n1 out of service/g; s/+/\\n0 in service/g'
+            """;
         var script = "sleep() { :; }\n" + Documents.text(Chart.FOLDER.resolve("files/apply.sh"));
-        try (var run = start(script, Map.of("BROKERS", "3"), weirlog)) {
+        try (var run = start(script, Map.of("BROKERS", "3", "ANSWERS", answers), weirlog)) {
             assertEquals(exitCode, run.exitCode(), run::output);
         }
         assertEquals(
-                List.of("broker", "broker", "broker", "apply", "apply"), Files.readAllLines(folder.resolve("calls")));
+                answers.replaceAll("\\d", "apply").replaceAll("[+-]+", "broker"),
+                String.join(" ", Files.readAllLines(folder.resolve("calls"))));
     }
 
     @Test

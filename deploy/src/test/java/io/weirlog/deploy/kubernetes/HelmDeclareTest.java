@@ -106,9 +106,9 @@ class HelmDeclareTest extends OnKubernetes {
         assertNoWriteHasFailed();
 
         assertEquals("0", checkForDrift("unchanged"));
-        release.weirlog("topic alter orders -c retention.ms=60d");
+        release.weirlog("acl add shop --read orders");
         assertEquals("1", checkForDrift("changed"));
-        assertContains(release.sh("kubectl logs job/changed"), "topic orders", "retention.ms");
+        assertContains(release.sh("kubectl logs job/changed"), "user shop", "shop may read topic orders");
     }
 
     @Test
