@@ -188,15 +188,18 @@ class ConsoleOverHttpTest extends TwoBrokersOverHttp {
         ok(post(1, "/v1/GroupsService/CommitOffsets", """
             {"group_id": "paying", "offsets": [{"topic": "orders", "next_offset": "0"}], "transaction": %s}\
             """.formatted(transaction)));
-        var open = ok(post(1, "/v1/TransactionService/ListTransactions", "{}"));
-        assertEquals(List.of("TRANSACTION_STATE_OPEN"), texts(open, "transactions", "state"));
+        assertEquals(List.of("payments"), transactionsIn("OPEN"));
         assertEquals(
                 List.of("TRANSACTION_OPEN"), texts(ok(get(1, "/v1/explain/transaction/payments")), "findings", "kind"));
         ok(post(1, "/v1/TransactionService/AbortTransaction", id));
-        await("the transaction to be aborted", () -> {
-            var listed = ok(post(1, "/v1/TransactionService/ListTransactions", "{}"));
-            return texts(listed, "transactions", "state").equals(List.of("TRANSACTION_STATE_ABORTED"));
-        });
+        await("the transaction to be aborted", () -> transactionsIn("ABORTED").contains("payments"));
+        assertEquals(List.of(), transactionsIn("OPEN"));
+    }
+
+    /// Other tests leave committed transactions in this cluster.
+    private List<String> transactionsIn(String state) throws Exception {
+        var listed = call("TransactionService/ListTransactions", "{'states': ['TRANSACTION_STATE_" + state + "']}");
+        return listed.has("transactions") ? texts(listed, "transactions", "transactional_id") : List.of();
     }
 
     @Test
