@@ -53,6 +53,38 @@ async function staleAndRunningActions(page) {
   await press('Close', dialog);
 }
 
+/** A restore that outlasts a call goes on with the next one, unless its plan then says something new. */
+async function slowRestores(page) {
+  const {act, dialog, press} = person(page, address, folder);
+  const timeOut = route => route.fulfill({status: 504, json: {error: {message: 'too slow'}}});
+  const steps = [timeOut, timeOut,
+    route => route.continue({postData: {terms: {...route.request().postDataJSON().terms, facts: 'before its first step'}}})];
+  await page.route('**/ConfirmChange', route => steps.length > 0 ? steps.shift()(route) : route.continue());
+  await press('Restore orders');
+  await act({}, /gets up to 2 records/, 'Restore it', /orders is restored/, 'restore-a-topic');
+  assert.equal(steps.length, 0);
+
+  steps.push(route => call('AdminService/CreateTopic', {name: 'clicks', partitions: 1}).then(() => timeOut(route)));
+  await press('Restore clicks');
+  await press('Show the plan', dialog);
+  await press('Restore it', dialog);
+  await dialog.getByText('It has stopped').waitFor();
+  await dialog.getByText('Topic clicks.restored gets').waitFor();
+  await press('Cancel', dialog);
+}
+
+/** However many ids there are, the page reloads a part of them, says so, and still has the open transactions. */
+async function endlessTransactions(page) {
+  const ids = Array.from({length: 1000}, (_, at) => ({transactional_id: `idle-${at}`, state: 'TRANSACTION_STATE_COMMITTED'}));
+  await page.route('**/ListTransactions', route => route.fulfill({json: route.request().postDataJSON().states
+    ? {transactions: [{transactional_id: 'stuck', state: 'TRANSACTION_STATE_OPEN'}]} : {transactions: ids, next_page_token: 'more'}}));
+  const {go, photo} = person(page, address, folder);
+  await go('transactions', 'Transactions');
+  await page.getByText('only the first of the other ids').waitFor();
+  await page.getByRole('row', {name: /^stuck open/}).waitFor();
+  await photo('endless-transactions');
+}
+
 await browse(address, async (page, complaints) => {
   const {act, go, photo, press} = person(page, address, folder);
   const remove = async (name, fields, plan, done) => {
@@ -81,14 +113,7 @@ await browse(address, async (page, complaints) => {
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the trash is too wide');
   await page.setViewportSize(WIDE);
 
-  // A restore that outlasts a call goes on with the next one.
-  let timeouts = 0;
-  await page.route('**/{ConfirmChange,RestoreTrash}', route => timeouts++ > 1
-    ? route.continue()
-    : route.fulfill({status: 504, contentType: 'application/json', body: JSON.stringify({error: {message: 'too slow'}})}));
-  await press('Restore orders');
-  await act({}, /gets up to 2 records/, 'Restore it', /orders is restored/, 'restore-a-topic');
-  assert.equal(timeouts, 3);
+  await slowRestores(page);
 
   await press('Erase drafts');
   await act({}, /1 entry is erased/, 'Erase it', /1 entry was erased/, 'erase-an-entry');
@@ -97,6 +122,7 @@ await browse(address, async (page, complaints) => {
   await page.getByText('The trash is empty.').waitFor();
 
   await staleAndRunningActions(page);
+  await endlessTransactions(page);
 
   await go('topics/orders', 'orders');
   await page.getByText('second of orders').waitFor();

@@ -8,7 +8,9 @@ import io.weirlog.cli.support.Streams;
 import io.weirlog.server.fixture.Loopback;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,18 +24,35 @@ public record Console(int code, String out, String err) {
     }
 
     public static Console runWithInput(String input, String... arguments) {
-        return run(input, false, arguments);
+        return run(typed(input), false, arguments);
     }
 
     /// Runs a command as if a person had typed it, and then the input.
     public static Console runAtTerminal(String input, String... arguments) {
-        return run(input, true, arguments);
+        return run(typed(input), true, arguments);
     }
 
-    private static Console run(String input, boolean terminal, String[] arguments) {
+    /// Runs a command whose user answers only after `meanwhile` has run. The input must be ASCII.
+    public static Console runWithLateInput(Runnable meanwhile, String input, String... arguments) {
+        var late = new FilterInputStream(typed(input)) {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                if (available() == input.length()) {
+                    meanwhile.run();
+                }
+                return super.read(bytes, offset, length);
+            }
+        };
+        return run(late, false, arguments);
+    }
+
+    private static InputStream typed(String input) {
+        return new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Console run(InputStream in, boolean terminal, String[] arguments) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
-        var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         int code = Main.run(Streams.of(in, out, err, terminal, terminal, terminal), arguments);
         return new Console(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

@@ -135,8 +135,11 @@ class LoginTest {
         done("user add op --password-file " + file, "--token-file", adminToken.toString());
         done("acl add op --operation alter:cluster", "--token-file", adminToken.toString());
         assertEquals(
-                List.of("deleted user op; access rules that remain for that name: 1"),
-                done("user delete op", "--login", "op", "--login-password-file", file));
+                new Console(
+                        0,
+                        "deleted user op; access rules that remain for that name: 1\n",
+                        "weirlog: User op is your own account.\n"),
+                run("user delete op", "--login", "op", "--login-password-file", file));
     }
 
     /// The login of a new user who may change rules, and nothing else.

@@ -4,6 +4,9 @@ import com.google.gson.JsonObject;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.cli.support.ErrorLines;
+import io.weirlog.cli.support.Plans;
+import io.weirlog.v1.DeleteUserRequest;
+import io.weirlog.v1.PlanTone;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -29,6 +32,11 @@ final class UserDeleteCommand extends ClientCommand {
             var access = client.admin().access();
             // Count the rules first: users who delete themselves can make no further requests.
             int rules = access.listRules(Optional.of(name)).size();
+            var planned = DeleteUserRequest.newBuilder().setName(name).setForce(true);
+            new Plans(client.calls(), streams())
+                    .preview(planned.build()).getPartsList().stream()
+                            .filter(part -> part.getTone() == PlanTone.PLAN_TONE_WARNING)
+                            .forEach(part -> streams().report(part.getText()));
             change.make(streams(), force -> access.deleteUser(name, force));
             var left = rules == 0 ? "" : "; access rules that remain for that name: " + rules;
             print(() -> "deleted user " + ErrorLines.oneLine(name) + left, () -> {

@@ -120,7 +120,7 @@ final class ArchiveRestoreCommand extends RestoreCommand {
         }
 
         @Override
-        public RestoreReport restore(Consumer<RestoreProgress> progress) {
+        public RestoreReport restore(RestoreReport plan, Consumer<RestoreProgress> progress) {
             return calls.restore(BackupServiceGrpc.getRestoreMethod(), request, timeout, progress);
         }
 

@@ -34,7 +34,12 @@ public abstract class RestoreCommand extends ClientCommand {
     protected interface Source {
         RestoreReport plan();
 
-        RestoreReport restore(Consumer<RestoreProgress> progress);
+        /// Whether a plan is still true after the user has taken time to read it.
+        default boolean holds(RestoreReport plan) {
+            return true;
+        }
+
+        RestoreReport restore(RestoreReport plan, Consumer<RestoreProgress> progress);
 
         String text(RestoreReport plan);
 
@@ -53,13 +58,17 @@ public abstract class RestoreCommand extends ClientCommand {
         }
         plan.problems().forEach(streams()::report);
         confirmation.require(streams(), "Restore?", "restored");
-        var result = restore(source);
+        if (!confirmation.isGiven() && !source.holds(plan)) {
+            streams().report("nothing was done, because the cluster has changed since the plan");
+            return restoreFrom(source);
+        }
+        var result = restore(source, plan);
         return finish(source, result, RestoreOutput.result(result, plan));
     }
 
-    private RestoreReport restore(Source source) throws CommandFailed {
+    private RestoreReport restore(Source source, RestoreReport plan) throws CommandFailed {
         try (var line = new LiveLine(streams())) {
-            return source.restore(progress -> {
+            return source.restore(plan, progress -> {
                 long nowNanos = System.nanoTime();
                 line.tell(nowNanos, () -> RestoreOutput.line(progress));
                 if (!streams().terminal() && !output.json() && nowNanos - nextReportNanos >= 0) {

@@ -26,6 +26,10 @@ public record Plans(Calls calls, Streams streams) {
     /// A plan waits for absent brokers, which takes longer than an ordinary attempt may.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Plan UNKNOWN = Plan.newBuilder()
+            .addParts(PlanPart.newBuilder().setText("This broker is too old to say what the change does."))
+            .build();
+
     /// @param report what was done, in the broker's words
     /// @param response empty if there was nothing to do
     public record Done<R>(String report, Optional<R> response) {}
@@ -42,6 +46,22 @@ public record Plans(Calls calls, Streams streams) {
         var asked = PlanChangeRequest.newBuilder().setChange(Changes.of(request));
         return calls.callOnce(PlanServiceGrpc.getPlanChangeMethod(), asked.build(), TIMEOUT)
                 .getPlan();
+    }
+
+    /// Returns a plan that is only shown. An older broker's plan says that it knows none.
+    public Plan preview(Message request) {
+        return planIfKnown(request).orElse(UNKNOWN);
+    }
+
+    private Optional<Plan> planIfKnown(Message request) {
+        try {
+            return Optional.of(plan(request));
+        } catch (WeirlogException e) {
+            if (e.code() != Status.Code.UNIMPLEMENTED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /// Prints the plan to standard error, asks, and makes the change. With `--yes` it only makes the change.
@@ -61,18 +81,12 @@ public record Plans(Calls calls, Streams streams) {
     /// Plans the change and makes it. If the plan has become stale, `consent` gets the new one.
     public <Q extends Message, R extends Message> Done<R> carryOut(
             MethodDescriptor<Q, R> method, Q request, Consent consent) throws CommandFailed {
-        Plan plan;
-        try {
-            plan = plan(request);
-        } catch (WeirlogException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            var unknown = PlanPart.newBuilder().setText("This broker is too old to say what the change does.");
-            consent.require(Plan.newBuilder().addParts(unknown).build());
+        var plan = planIfKnown(request);
+        if (plan.isEmpty()) {
+            consent.require(UNKNOWN);
             return new Done<>("The change was made.", Optional.of(calls.callOnce(method, request, TIMEOUT)));
         }
-        return confirm(method, plan, consent);
+        return confirm(method, plan.get(), consent);
     }
 
     /// Makes the change of a plan that was made earlier.

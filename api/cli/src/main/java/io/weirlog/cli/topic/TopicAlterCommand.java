@@ -1,5 +1,6 @@
 package io.weirlog.cli.topic;
 
+import com.google.gson.JsonObject;
 import io.grpc.Status;
 import io.weirlog.cli.support.ClientCommand;
 import io.weirlog.cli.support.CommandFailed;
@@ -103,7 +104,9 @@ final class TopicAlterCommand extends ClientCommand {
         }
         try (var client = bootstrap.client()) {
             if (options.dryRun()) {
-                printEstimate(estimate(client.admin()));
+                print(
+                        () -> Plans.text(new Plans(client.calls(), streams()).preview(request())),
+                        () -> json(estimate(client.admin())));
                 return ExitCode.OK;
             }
             var admin = client.admin();
@@ -145,15 +148,19 @@ final class TopicAlterCommand extends ClientCommand {
         }
     }
 
-    private void alterWithConsent(WeirlogClient client) throws CommandFailed {
-        var request = AlterTopicRequest.newBuilder()
+    private AlterTopicRequest request() {
+        return AlterTopicRequest.newBuilder()
                 .setName(name)
                 .putAllSetConfigs(configs)
-                .addAllDeleteConfigs(deleted);
+                .addAllDeleteConfigs(deleted)
+                .build();
+    }
+
+    private void alterWithConsent(WeirlogClient client) throws CommandFailed {
         new Plans(client.calls(), streams())
                 .carryOut(
                         AdminServiceGrpc.getAlterTopicMethod(),
-                        request.build(),
+                        request(),
                         options.confirmation(),
                         "Change topic " + name + "?",
                         "changed");
@@ -177,21 +184,14 @@ final class TopicAlterCommand extends ClientCommand {
                 && !configs.getOrDefault(TopicConfigs.RETENTION_QUEUE, "").isBlank();
     }
 
-    private void printEstimate(DeletionEstimate estimate) {
-        var warnings = estimate.warnings();
-        print(
-                () -> warnings.isEmpty()
-                        ? "the change deletes no records of topic " + name + " now"
-                        : String.join(System.lineSeparator(), warnings),
-                () -> {
-                    var json = Json.object("topic", name);
-                    json.addProperty("records", estimate.records());
-                    json.addProperty("records_max", estimate.recordsMax());
-                    json.addProperty("total_records", estimate.totalRecords());
-                    json.addProperty("uncounted_partitions", estimate.uncountedPartitions());
-                    json.add("warnings", Json.strings(warnings));
-                    return json;
-                });
+    private JsonObject json(DeletionEstimate estimate) {
+        var json = Json.object("topic", name);
+        json.addProperty("records", estimate.records());
+        json.addProperty("records_max", estimate.recordsMax());
+        json.addProperty("total_records", estimate.totalRecords());
+        json.addProperty("uncounted_partitions", estimate.uncountedPartitions());
+        json.add("warnings", Json.strings(estimate.warnings()));
+        return json;
     }
 
     private int resize(int factor) throws CommandFailed {

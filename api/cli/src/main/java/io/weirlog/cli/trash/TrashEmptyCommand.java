@@ -48,33 +48,27 @@ final class TrashEmptyCommand extends ClientCommand {
             throw usageError("give either a TOPIC or --all");
         }
         try (var client = bootstrap.client()) {
-            if (!dryRun && !confirmation.isGiven()) {
-                var request = EmptyTrashRequest.newBuilder();
-                topic.ifPresentOrElse(request::setTopic, () -> request.setAll(true));
-                var done = new Plans(client.calls(), streams())
-                        .carryOut(
-                                TrashServiceGrpc.getEmptyTrashMethod(),
-                                request.build(),
-                                confirmation,
-                                "Erase them?",
-                                "erased");
+            var request = EmptyTrashRequest.newBuilder();
+            topic.ifPresentOrElse(request::setTopic, () -> request.setAll(true));
+            var plans = new Plans(client.calls(), streams());
+            var trash = client.trash();
+            if (dryRun) {
+                print(() -> Plans.text(plans.preview(request.build())), () -> {
+                    var planned = trash.planEmptying(topic);
+                    planned.getWarningsList().forEach(streams()::report);
+                    return TrashEntries.json(planned.getEntriesList());
+                });
+            } else if (confirmation.isGiven()) {
+                // A plan without entries cannot be confirmed, but a script repeats the call to see who is pending.
+                var result = topic.map(trash::empty).orElseGet(trash::emptyAll);
+                result.getWarningsList().forEach(streams()::report);
+                print(() -> text(result), () -> json(result));
+            } else {
+                var method = TrashServiceGrpc.getEmptyTrashMethod();
+                var done = plans.carryOut(method, request.build(), confirmation, "Erase them?", "erased");
                 print(
                         () -> done.response().map(TrashEmptyCommand::text).orElse(done.report()),
                         () -> json(done.response().orElse(EmptyTrashResponse.getDefaultInstance())));
-                return ExitCode.OK;
-            }
-            var trash = client.trash();
-            var none = TrashEntries.none(trash.list(topic.orElse("")), topic.orElse(""));
-            var planned = trash.planEmptying(topic);
-            var plan = planned.getEntriesList();
-            if (dryRun || !output.json()) {
-                print(() -> plan.isEmpty() ? none : TrashEntries.COLUMNS.table(plan), () -> TrashEntries.json(plan));
-            }
-            streams().out().flush();
-            planned.getWarningsList().forEach(streams()::report);
-            if (!dryRun) {
-                var result = topic.map(trash::empty).orElseGet(trash::emptyAll);
-                print(() -> text(result), () -> json(result));
             }
         }
         return ExitCode.OK;
@@ -82,6 +76,9 @@ final class TrashEmptyCommand extends ClientCommand {
 
     private static String text(EmptyTrashResponse result) {
         var text = "erased " + Quantities.count(result.getEntriesCount(), "entry", "entries");
+        if (result.getEntriesCount() > 0) {
+            text = TrashEntries.COLUMNS.table(result.getEntriesList()) + "\n" + text;
+        }
         if (result.getConfirmedBrokersCount() > 0) {
             text += "; confirmed by " + TrashEntries.brokers(result.getConfirmedBrokersList());
         }

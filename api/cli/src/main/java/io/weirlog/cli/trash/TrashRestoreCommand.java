@@ -15,9 +15,11 @@ import io.weirlog.common.ShellCommand;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ListTrashResponse;
 import io.weirlog.v1.RestoreProgress;
+import io.weirlog.v1.RestoredPartition;
 import io.weirlog.v1.TrashEntry;
 import io.weirlog.v1.TrashKind;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -147,8 +149,21 @@ final class TrashRestoreCommand extends RestoreCommand {
         }
 
         @Override
-        public RestoreReport restore(Consumer<RestoreProgress> progress) {
-            return trash.restore(request, timeout, progress);
+        public boolean holds(RestoreReport plan) {
+            return facts(plan).equals(facts(plan()));
+        }
+
+        /// Leaves out the figures that retention and running readers change.
+        private static List<Object> facts(RestoreReport plan) {
+            var topic = plan.topics().getFirst();
+            var missing = topic.getPartitionsList().stream().map(RestoredPartition::getMissingList);
+            var notes = plan.notes().stream().map(note -> note.replaceAll("[0-9][0-9,]*", ""));
+            return List.of(topic.getName(), topic.getState(), missing.toList(), notes.toList());
+        }
+
+        @Override
+        public RestoreReport restore(RestoreReport plan, Consumer<RestoreProgress> progress) {
+            return trash.restore(request.as(plan.topics().getFirst().getName()), timeout, progress);
         }
 
         @Override

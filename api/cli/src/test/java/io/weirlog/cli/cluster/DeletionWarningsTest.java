@@ -2,6 +2,7 @@ package io.weirlog.cli.cluster;
 
 import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
@@ -14,7 +15,6 @@ import io.weirlog.server.fixture.NodeSetup;
 import io.weirlog.server.fixture.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -60,9 +60,9 @@ class DeletionWarningsTest {
     }
 
     /// A busy leader may stay uncounted in one attempt.
-    private static void awaitDryRun(String change, String... lines) {
+    private static void awaitDryRun(String change, String said) {
         var line = "topic alter " + change + " --dry-run";
-        await(() -> done(line).out(), () -> done(line).lines().equals(List.of(lines)));
+        await(() -> done(line).out(), () -> done(line).lines().contains(said));
     }
 
     private static String retention(String topic) {
@@ -82,15 +82,15 @@ class DeletionWarningsTest {
 
         awaitDryRun(
                 "counted -c retention.ms=30",
-                "retention will delete 10 of the 10 records of topic counted at its next check: it keeps 30 milliseconds");
+                "Retention will delete 10 of the 10 records of topic counted at its next check: it keeps 30 milliseconds.");
         awaitDryRun(
                 "counted --delete-config retention.ms",
-                "retention will delete 5 of the 10 records of topic counted later, with the last write of their"
-                        + " segment: it keeps 7 days");
+                "Retention will delete 5 of the 10 records of topic counted later, with the last write of their"
+                        + " segment: it keeps 7 days.");
         awaitDryRun(
                 "counted -c cleanup.policy=compact",
-                "compaction will delete all but the latest record of each key, among 10 of the 10 records of topic counted");
-        awaitDryRun("counted -c retention.ms=40d", "the change deletes no records of topic counted now");
+                "Compaction will delete all but the latest record of each key, among 10 of the 10 records of topic counted.");
+        awaitDryRun("counted -c retention.ms=40d", "This change deletes no stored record now.");
         await(() -> JsonParser.parseString(done("topic alter counted -c retention.ms=7d --dry-run -o json")
                                 .out())
                         .getAsJsonObject()
@@ -111,8 +111,8 @@ class DeletionWarningsTest {
         }
         awaitDryRun(
                 "sized -c cleanup.policy=compact,delete",
-                "retention will delete 2 of the 3 records of topic sized at its next check: it keeps 7 days, and 1 byte of"
-                        + " each partition");
+                "Retention will delete 2 of the 3 records of topic sized at its next check: it keeps 7 days, and 1 byte of"
+                        + " each partition.");
     }
 
     @Test
@@ -126,12 +126,12 @@ class DeletionWarningsTest {
 
         awaitDryRun(
                 "tiered -c remote.storage.enable=false -c remote.log.delete.on.disable=true",
-                "only the archive has 5 of the 5 records of topic tiered: those beyond local.retention.ms and"
-                        + " local.retention.bytes will be deleted with it");
-        awaitDryRun("tiered -c retention.ms=1d", "the change deletes no records of topic tiered now");
+                "Only the archive has 5 of the 5 records of topic tiered: those beyond local.retention.ms and"
+                        + " local.retention.bytes will be deleted with it.");
+        awaitDryRun("tiered -c retention.ms=1d", "This change deletes no stored record now.");
         awaitDryRun(
                 "tiered -c retention.ms=30",
-                "retention will delete 5 of the 5 records of topic tiered at its next check: it keeps 30 milliseconds");
+                "Retention will delete 5 of the 5 records of topic tiered at its next check: it keeps 30 milliseconds.");
     }
 
     @Test
@@ -154,6 +154,40 @@ class DeletionWarningsTest {
         assertEquals(altered, scripted.out());
         assertTrue(scripted.err().matches("weirlog: .* delete .* topic asked .*\n"), scripted.err());
         assertEquals("30", retention("asked"));
+    }
+
+    @Test
+    void aRestoreTakesOnlyTheNameThatWasShown() {
+        done("topic create undone -r 1");
+        write("undone", 0, 2, Duration.ZERO);
+        done("topic delete undone");
+        await(() -> done("trash list undone").out().contains(" complete "));
+        assertTrue(done("trash empty undone --dry-run").out().contains("1 entry is erased"));
+
+        var stale =
+                Console.runWithLateInput(() -> done("topic create undone -r 1"), "y\n", words("trash restore undone"));
+
+        assertEquals(1, stale.code(), stale::toString);
+        assertTrue(stale.err().contains("has changed since the plan"), stale::toString);
+        assertTrue(stale.out().matches("(?s).*\\nundone +planned.*\\nundone.restored +planned.*"), stale::toString);
+        assertFalse(done("topic list").out().contains("undone.restored"));
+        Console.runWithInput("y\n", words("trash restore undone")).succeeded();
+        assertEquals(2, cluster.node(1).values("undone.restored", 0).size());
+    }
+
+    @Test
+    void aDeletionWithTooFewReplicasIsRefusedBeforeItsQuestion() {
+        done("topic create short -r 2 -c min.insync.replicas=2");
+        write("short", 0, 2, Duration.ZERO);
+        cluster.stop(2);
+        try {
+            var line = words("topic delete-records short --before 1");
+            await(
+                    () -> Console.run(line).toString(),
+                    () -> Console.run(line).err().contains("min.insync.replicas"));
+        } finally {
+            cluster.start(2);
+        }
     }
 
     @Test

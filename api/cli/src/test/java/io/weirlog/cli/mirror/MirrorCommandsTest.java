@@ -98,6 +98,11 @@ class MirrorCommandsTest {
                     var producer = client.producer()) {
                 producer.send(ProducerRecord.of("orders", "key", "rehearsed")).join();
             }
+            var rehearsing = Files.writeString(
+                    folder.resolve("b.env"),
+                    "WEIRLOG_BOOTSTRAP_SERVER=%s\nWEIRLOG_REHEARSAL=true\n".formatted(target.clientAddress()));
+            var unconfirmed = "topic delete-records orders --before 1 --connection " + rehearsing;
+            assertFails(1, "keeps all records until the cluster's rehearsal", Console.run(unconfirmed.split(" ")));
             assertTrue(mirror("demote --yes" + atTarget).succeeded().out().contains("ended the rehearsal in"));
 
             // The mirror needs a moment for its first checkpoint after the rehearsal.

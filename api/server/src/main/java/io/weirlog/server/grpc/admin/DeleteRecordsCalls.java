@@ -8,6 +8,7 @@ import io.weirlog.common.Futures;
 import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.replication.ReplicaManager;
 import io.weirlog.replication.partition.DeletionResult;
 import io.weirlog.replication.partition.PartitionView;
@@ -189,11 +190,7 @@ public final class DeleteRecordsCalls {
         var before = wanted.hasOffset() ? Optional.of(new Offset(wanted.getOffset())) : Optional.<Offset>empty();
         var judge = partitions.view(id);
         if (judge.orElse(null) instanceof PartitionView.Leading leader && mayBeUndone(id, leader)) {
-            return ProblemException.failed(ServerProblems.unavailable(
-                    ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
-                    "partition " + id.partition() + " of topic '" + wanted.getTopic() + "' has fewer replicas in sync"
-                            + " than min.insync.replicas, so no record was deleted. If full disks are the cause, lower"
-                            + " the topic's retention instead"));
+            return ProblemException.failed(underMinInSync(wanted));
         }
         if (wanted.hasIfMirror()
                 && judge.orElse(null) instanceof PartitionView.Leading leader
@@ -280,6 +277,22 @@ public final class DeleteRecordsCalls {
         };
     }
 
+    public static Problem underMinInSync(DeleteRecordsPartition wanted) {
+        return ServerProblems.unavailable(
+                ErrorReason.ERROR_REASON_NOT_ENOUGH_REPLICAS,
+                "partition " + wanted.getPartition() + " of topic '" + wanted.getTopic() + "' has fewer replicas in"
+                        + " sync than min.insync.replicas, so no record was deleted. If full disks are the cause, lower"
+                        + " the topic's retention instead");
+    }
+
+    public static Problem held(String topic, MetadataImage image) {
+        return Problems.problem(
+                Status.Code.FAILED_PRECONDITION,
+                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
+                "topic '" + topic + "' keeps all records until the cluster's "
+                        + (image.isRehearsing() ? "rehearsal" : "recovery") + " has ended");
+    }
+
     private static Problem problem(Throwable failure) {
         if (Futures.cause(failure) instanceof ProblemException refused) {
             return refused.problem();
@@ -304,14 +317,7 @@ public final class DeleteRecordsCalls {
             case DeletionResult.OutOfRange(var logStart, var highWatermark) ->
                 refused(wanted, ServerProblems.beyondHighWatermark(wanted.getOffset(), logStart, highWatermark));
             case DeletionResult.OnlyCompacted() -> refused(wanted, ServerProblems.onlyCompacted(topic));
-            case DeletionResult.Held() ->
-                refused(
-                        wanted,
-                        Problems.problem(
-                                Status.Code.FAILED_PRECONDITION,
-                                ErrorReason.ERROR_REASON_POLICY_VIOLATION,
-                                "topic '" + topic + "' keeps all records until the cluster's "
-                                        + (topics.image().isRehearsing() ? "rehearsal" : "recovery") + " has ended"));
+            case DeletionResult.Held() -> refused(wanted, held(topic, topics.image()));
             case DeletionResult.EndUnknown() -> refused(wanted, ServerProblems.opening(topic, id.partition()));
             case DeletionResult.NotLeader() -> {
                 var refused = refused(wanted, topics.notLeader(topic, id)).toBuilder();

@@ -4,6 +4,7 @@ import static io.weirlog.server.grpc.plan.Words.count;
 
 import com.google.common.collect.Lists;
 import io.weirlog.common.Offset;
+import io.weirlog.metadata.MetadataImage;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.core.TopicConfigs;
 import io.weirlog.metadata.image.TopicImage;
@@ -116,15 +117,7 @@ final class DeletionPlans {
                     .require(asked.getTopic(), asked.getTopicId(), OptionalInt.of(asked.getPartition()));
             topics.put(topic.name(), topic);
             ProblemException.throwIfPresent(DeleteRecordsCalls.mistake(asked.build()));
-            if (DelayedTopic.is(topic.name(), plan.image())) {
-                throw new ProblemException(ServerProblems.internalTopic(topic.name()));
-            }
-            if (!TopicConfigs.effective(topic.configs())
-                    .list(TopicConfigs.CLEANUP_POLICY)
-                    .contains("delete")) {
-                throw new ProblemException(ServerProblems.onlyCompacted(topic.name()));
-            }
-            ProblemException.throwIfPresent(span.problem);
+            ProblemException.throwIfPresent(refusal(asked.build(), topic, span, plan.image()));
             long before = asked.hasOffset() ? asked.getOffset() : span.end;
             if (before > span.end) {
                 var beyond = ServerProblems.beyondHighWatermark(before, new Offset(span.start), new Offset(span.end));
@@ -160,6 +153,29 @@ final class DeletionPlans {
         plan.reports(done -> done.getResultsList().stream().anyMatch(DeletedRecords::hasProblem)
                 ? "Some partitions have not deleted their records."
                 : "The records are deleted.");
+    }
+
+    /// Returns why the leader would refuse, as far as the metadata tells.
+    private static Optional<Problem> refusal(
+            DeleteRecordsPartition asked, TopicImage topic, Span span, MetadataImage image) {
+        var configs = TopicConfigs.effective(topic.configs());
+        var partition = topic.partitions().get(asked.getPartition());
+        if (DelayedTopic.is(topic.name(), image)) {
+            return Optional.of(ServerProblems.internalTopic(topic.name()));
+        }
+        if (!configs.list(TopicConfigs.CLEANUP_POLICY).contains("delete")) {
+            return Optional.of(ServerProblems.onlyCompacted(topic.name()));
+        }
+        if (span.problem.isPresent()) {
+            return span.problem;
+        }
+        if (!configs.isTiered() && partition.inSyncReplicas().size() < image.minInSync(topic, partition)) {
+            return Optional.of(DeleteRecordsCalls.underMinInSync(asked));
+        }
+        boolean deletes = (asked.hasOffset() ? asked.getOffset() : span.end) > span.start;
+        return deletes && (image.holdsRecords() || partition.review().isPending())
+                ? Optional.of(DeleteRecordsCalls.held(topic.name(), image))
+                : Optional.empty();
     }
 
     /// Fails as a whole if a leader is away, so that the client repeats the confirmation. Offsets make that safe.

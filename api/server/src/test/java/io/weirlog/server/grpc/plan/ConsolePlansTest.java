@@ -20,9 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /// No page of the console changes the cluster without the broker's plan.
 class ConsolePlansTest {
-    private static final String RESTORE = "TrashService/RestoreTrash";
     /// HTTP offers these in another form, but also exactly when it offers plans.
-    private static final List<String> WITH_OWN_ROUTE = List.of(RESTORE, "ProducerService/Append");
+    private static final List<String> WITH_OWN_ROUTE = List.of("TrashService/RestoreTrash", "ProducerService/Append");
 
     private static String name(String method) {
         return Rpc.shortName(method).replace('.', '/');
@@ -54,8 +53,7 @@ class ConsolePlansTest {
                     if (!planned.contains(call)) {
                         wrong.add(file + ": " + call + " has no planner");
                     }
-                    // A confirmed restore is continued by its own call.
-                    if (script.contains("rpc('" + call + "'") && !call.equals(RESTORE)) {
+                    if (script.contains("rpc('" + call + "'")) {
                         wrong.add(file + " calls " + call + " without a plan");
                     }
                 }

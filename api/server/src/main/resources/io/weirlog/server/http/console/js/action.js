@@ -31,7 +31,7 @@ let opened = () => {};
  * @param {(values: Values) => object | Promise<object>} action.request the request of that call
  * @param {(values: Values) => object} [action.encoding] the parts of an appended record that the broker encodes
  * @param {(report: string, response: any, values: Values) => unknown} [action.done] replaces the broker's report
- * @param {(values: Values) => Promise<unknown>} [action.resume] continues a change that has outlasted its call
+ * @param {boolean} [action.resumes] whether another confirmation continues a change that has outlasted its call
  */
 export const act = action => opened({...action, ...brokersPlan(action)});
 

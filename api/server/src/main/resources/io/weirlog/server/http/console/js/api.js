@@ -1,5 +1,6 @@
 // The broker's HTTP/JSON calls, which docs/guides/shell.md describes for everybody.
 // @ts-nocheck
+import {count} from './format.js';
 import {authorization} from './session.js';
 
 const BASE = '../v1/';
@@ -103,8 +104,14 @@ export const decoding = () => served.schemas || served.masks ? 'full' : '';
 /** Returns whether the broker offers a call. Pages hide unavailable actions. */
 export const serves = name => served.calls.has(name);
 
-/** Fetches all pages of a list. `problems` explains any items missing because a broker did not answer. */
-export async function all(name, field, request = {}) {
+/** The broker allows no more rules or grants than this, and fewer users, tokens, quotas and versions of a subject. */
+const ITEMS_MAX = 50000;
+
+/**
+ * Fetches the pages of a list until it has `max` items; `isCut` says that there are more. `problems` explains any items
+ * missing for that reason, or because a broker did not answer.
+ */
+export async function all(name, field, request = {}, max = ITEMS_MAX) {
   const items = [];
   const problems = [];
   let token = '';
@@ -113,6 +120,9 @@ export async function all(name, field, request = {}) {
     items.push(...(page[field] ?? []));
     problems.push(...(page.problems ?? []));
     token = page.next_page_token ?? '';
-  } while (token);
-  return {items, problems};
+  } while (token && items.length < max);
+  if (token) {
+    problems.push({message: `the list ends after ${count(items.length)} ${field}.`});
+  }
+  return {items, problems, isCut: Boolean(token)};
 }

@@ -1,7 +1,7 @@
 // The registry's subjects, each with its latest version.
 import {Component, a, button, code, div, h, h1, header, link, span} from '../js/dom.js';
 import {all, servesSchemas} from '../js/api.js';
-import {Live, none, nothing, perhapsMore} from '../js/live.js';
+import {Live, missing, none, nothing, perhapsMore} from '../js/live.js';
 import {offers} from '../js/rights.js';
 import {query} from '../js/route.js';
 import {table} from '../js/table.js';
@@ -10,8 +10,11 @@ import {formatOf, Subject, versionLink} from './subject.js';
 
 /** @import {Version} from './subject.js' */
 
-/** @type {(rows: Version[], title: string) => unknown} */
-const list = (rows, title) => [
+/** @typedef {{items: Version[], problems: object[]}} Loaded */
+
+/** @type {(loaded: Loaded, title: string) => unknown} */
+const list = ({items: rows, problems}, title) => [
+  missing(problems),
   table({label: 'Subjects', rows, key: one => `${one.version} ${one.subject}`, find: 'Find a subject', columns: [
     {title: 'Subject', cell: one => a({href: link('schemas', one.subject)}, one.subject)},
     {title: 'Format', cell: formatOf},
@@ -25,8 +28,8 @@ class Subjects extends Component {
 
   load = () => all('SchemaService/ListSchemaVersions', 'versions', {latest_only: true, include_deleted: this.state.deleted});
 
-  /** @param {{items: Version[]}} loaded */
-  show = ({items}) => items.length > 0 ? list(items, 'Latest version')
+  /** @param {Loaded} loaded */
+  show = loaded => loaded.items.length > 0 ? list(loaded, 'Latest version')
     : none('schemas', ['TOPIC'], nothing('There are no schemas yet.', span('Serializers also register them when they write.')));
 
   render() {
@@ -45,9 +48,9 @@ const uses = id => div(
   header({class: 'title'}, h1(a({href: '#/schemas'}, 'Schemas'), ` / id ${id}`)),
   h(Live, {about: id, every: 0,
     load: () => all('SchemaService/ListSchemaVersions', 'versions', {id, include_deleted: true}),
-    show: (/** @type {{items: Version[]}} */ {items}) => items.length === 0
+    show: (/** @type {Loaded} */ loaded) => loaded.items.length === 0
       ? nothing('You may describe no subject with this schema.')
-      : list(items, 'Version')}));
+      : list(loaded, 'Version')}));
 
 const off = () => div(
   header({class: 'title'}, h1('Schemas')),

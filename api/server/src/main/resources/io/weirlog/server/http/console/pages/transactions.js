@@ -35,17 +35,27 @@ const columns = rights => [
     && button({type: 'button', onClick: () => abort(one)}, 'Abort')},
 ];
 
+/** Of a longer list, the page reloads only this many ids and the transactions that are under way. */
+const IDS_MAX = 1000;
+
+const list = (request, max) => all('TransactionService/ListTransactions', 'transactions', request, max);
+
 async function load() {
-  const {items, problems} = await all('TransactionService/ListTransactions', 'transactions');
+  const first = await list({}, IDS_MAX);
+  const {items: open, problems} = first.isCut ? await list({states: UNDER_WAY.map(one => 'TRANSACTION_STATE_' + one.toUpperCase())}) : first;
+  const items = [...new Map([...first.items, ...open].map(one => [one.transactional_id, one])).values()];
   items.sort((one, other) => isUnderWay(other) - isUnderWay(one) || (one.begin_time ?? '').localeCompare(other.begin_time ?? ''));
-  return {items, problems, rights: await rightsTo('TRANSACTIONAL_ID', items.filter(isUnderWay).map(one => one.transactional_id))};
+  return {items, problems, isCut: first.isCut,
+    rights: await rightsTo('TRANSACTIONAL_ID', items.filter(isUnderWay).map(one => one.transactional_id))};
 }
 
-const show = routine => ({items, problems, rights}) => {
+const show = routine => ({items, problems, isCut, rights}) => {
   const rows = items.filter(one => routine || !isRoutine(one));
   return div(
     missing(problems),
-    rows.length === 0 ? none('transactions', ['TRANSACTIONAL_ID'],
+    isCut && div({class: 'notice'}, 'This page has the transactions that are under way, but only the first of the other ids. ',
+      code('weirlog transaction list'), ' prints all.'),
+    rows.length === 0 ? !isCut && none('transactions', ['TRANSACTIONAL_ID'],
       nothing(items.length > 0 ? 'No producer has a transactional id.' : 'There are no transactions yet.'))
       : [table({label: 'Transactions', rows, key: one => one.transactional_id, columns: columns(rights), find: 'Find a transactional id'}),
         perhapsMore('TRANSACTIONAL_ID')],

@@ -2,7 +2,7 @@
 // @ts-nocheck
 import {a, button, code, div, h, h1, header, link, p, span} from '../js/dom.js';
 import {rpc, serves} from '../js/api.js';
-import {ago, bytes, count, duration, plural, seconds, sentence, time} from '../js/format.js';
+import {ago, bytes, count, duration, plural, seconds, time} from '../js/format.js';
 import {act, choice, field} from '../js/action.js';
 import {Live, contacts, none, nothing, perhapsMore} from '../js/live.js';
 import {rightsTo} from '../js/rights.js';
@@ -10,25 +10,6 @@ import {table} from '../js/table.js';
 
 const brokers = ids => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`;
 const isTopic = entry => entry.kind === 'TRASH_KIND_TOPIC';
-
-/** A call over HTTP ends after 40 seconds, and the same request continues the restore. */
-async function runToEnd(request) {
-  for (;;) {
-    try {
-      const {responses} = await rpc('TrashService/RestoreTrash', request);
-      const {topic} = responses.find(one => one.topic);
-      const failures = [topic.failure, ...responses.map(one => one.failure)].filter(Boolean);
-      if (failures.length > 0) {
-        throw new Error(failures.map(sentence).join(' '));
-      }
-      return [`${topic.name} is restored.`, ...responses.filter(one => one.note).map(one => sentence(one.note))].join(' ');
-    } catch (error) {
-      if (error.status !== 504) {
-        throw error;
-      }
-    }
-  }
-}
 
 function restore(entry, routine) {
   const request = values => ({
@@ -50,7 +31,7 @@ function restore(entry, routine) {
         [['refuse', 'Stop the restore'], ['accept', 'Restore the others']])),
     call: 'TrashService/RestoreTrash',
     request,
-    resume: values => runToEnd(request(values)),
+    resumes: true,
   });
 }
 
