@@ -63,14 +63,13 @@ final class Exports {
         return Optional.of(progress).filter(one -> !one.isPlain());
     }
 
-    /// An import has no singles. An unfinished one is a dead letter again, and a finished one must not run twice.
+    /// An export has no singles. An unfinished one is a dead letter again, and a finished one must not run twice.
     private static List<Long> dropped(Source source) {
         var finished = source.singles().stream()
                 .filter(at -> at >= source.offset()
                         && source.slots(at, at + 1).isEmpty()
                         && !source.pages().contains(at));
         return Stream.concat(source.cursor().marks().dropped().stream(), finished)
-                .distinct()
                 .sorted()
                 .toList();
     }
@@ -126,9 +125,12 @@ final class Exports {
         var range = source.cursor().kick();
         var meta = queue.meta();
         long owed = source.ofDeadTopic() && source.partition().partition() == 0 ? meta.kicks() : 0;
+        long singles = source.singles().stream()
+                .filter(at -> source.offset() <= at && at < range.end())
+                .count();
         return new Progress.Kick(
                 range.end(),
-                range.letters(),
+                Math.min(range.end(), range.letters() + singles),
                 owed,
                 range.redrives() || (owed > 0 && meta.letterState().owed().redrives()));
     }

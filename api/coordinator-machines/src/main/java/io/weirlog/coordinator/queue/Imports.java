@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Turns the [Progress] of an export into slots, pages and cursors (Q15).
 ///
@@ -143,12 +144,14 @@ final class Imports {
         long start = start(source);
         long next = Math.max(start, progress.next());
         var cursor = source.cursor();
+        // A dropped letter that no kick has counted becomes a finished single, or it would be shown as dead.
+        long unkicked = source.ofDeadTopic() ? Math.max(next, progress.kick().end()) : Long.MAX_VALUE;
+        var dropped = new TreeSet<>(progress.dropped()).tailSet(start, true);
         var marks = new Cursor.Marks(
                 cursor.marks().repeatsBefore(),
-                progress.dropped().stream()
-                        .filter(offset -> offset >= start)
-                        .sorted()
-                        .toList());
+                List.copyOf(dropped.headSet(unkicked)),
+                cursor.marks().began(),
+                List.copyOf(dropped.tailSet(unkicked)));
         var moved = cursor.at(Position.at(next)).with(cursor.totals(), marks);
         source.store(StartOffsets.at(moved, cursor.marks().began().orElse(start)), changes);
         source.jobCounts().imported(changes);

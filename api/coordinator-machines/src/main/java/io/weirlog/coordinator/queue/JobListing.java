@@ -91,7 +91,12 @@ final class JobListing {
                     unread);
         }
         long unexamined = Math.max(source.offset(), ahead.next());
-        add(unexamined, Math.min(limit, unexamined + ahead.recordsAfter(unexamined)), unread);
+        long end = Math.min(limit, unexamined + ahead.recordsAfter(unexamined));
+        for (long single : source.singles()) {
+            add(unexamined, Math.min(end, single), unread);
+            unexamined = Math.max(unexamined, single + 1);
+        }
+        add(unexamined, end, unread);
     }
 
     private Job like(Slot slot, boolean isReady) {
@@ -124,8 +129,7 @@ final class JobListing {
         for (long offset = Math.max(start, from.offset()); offset < end && fits(offset); offset++) {
             if (!source.cursor().marks().dropped().contains(offset)) {
                 var place = new Place(from.topic(), from.partition(), offset);
-                found.putIfAbsent(
-                        offset, new Job(place, like.state(), like.attempts(), like.holder(), like.dueWallMillis()));
+                found.put(offset, new Job(place, like.state(), like.attempts(), like.holder(), like.dueWallMillis()));
                 if (found.size() > jobsMax) {
                     found.pollLastEntry();
                 }

@@ -220,8 +220,9 @@ final class LetterScan {
                 return;
             }
         }
-        if (offer.next().value() > part.next) {
-            part.next = offer.next().value();
+        long next = Math.min(offer.next().value(), part.end); // A resumed scan must count the letters beyond the end.
+        if (next > part.next) {
+            part.next = next;
             part.failures = 0;
             progressMillis = changes.nowMillis();
         } else if (part.next < part.end) {

@@ -250,6 +250,10 @@ public final class QueueMachine {
             case QueueRequest.Hold hold -> changes.reply(number, receipts.hold(queue, hold, changes));
             case QueueRequest.Describe(var _, var jobs) ->
                 changes.reply(number, Descriptions.describe(queue, topics, jobs, changes));
+            case QueueRequest.CountApplied(var _, var id) ->
+                changes.reply(
+                        number,
+                        new QueueReply.Controlled(queue.meta().applied(id).isPresent() ? 1 : 0));
             case QueueRequest.Export _ -> changes.reply(number, Descriptions.export(queue, topics, changes));
             case QueueRequest.Import imported ->
                 changes.reply(number, administration.importProgress(queue, imported, topics, changes));

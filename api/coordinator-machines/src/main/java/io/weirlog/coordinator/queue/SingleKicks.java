@@ -29,7 +29,7 @@ final class SingleKicks {
                     "%d dead jobs of this partition were kicked before older ones: kick those first, or seek past them"
                             .formatted(Drops.MARKS_MAX));
         }
-        if (overtakes && queue.room() == 0) {
+        if (overtakes && queue.fairness().firstAttemptRoomIn(source, queue.room()) == 0) {
             return queue.kicks().busy("it has no room for another open job");
         }
         if (!single.onlyCounts()) {
@@ -55,14 +55,13 @@ final class SingleKicks {
                 old.began(),
                 singles.sorted().toList());
         source.store(cursor.with(cursor.totals().plus(new Totals.Intake(0, 0, 1)), marks), changes);
-        int bytes = Math.max(1, run.bytes() / run.count());
         var span = new Slot.Span(
                 source.partition(),
                 cursor.generation(),
                 offset,
                 1,
                 run.epoch(),
-                bytes,
+                Math.max(1, run.bytes() / run.count()),
                 run.timestampMillis(),
                 Offer.Run.NO_KEY);
         queue.slots().open(source, span, changes);

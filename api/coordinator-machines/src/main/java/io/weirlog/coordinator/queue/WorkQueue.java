@@ -223,10 +223,12 @@ final class WorkQueue {
         parking.advance(changes);
         growths.advance(changes);
         feed.demand(changes);
+        long open;
         do {
             takes.serve(changes);
-            letters.advance(changes);
-        } while (drops.advance(changes));
+            open = slots.records();
+            letters.advance(changes); // A kick of one letter opens it.
+        } while (drops.advance(changes) || slots.records() > open);
         feed.demand(changes);
         memory.charge();
     }

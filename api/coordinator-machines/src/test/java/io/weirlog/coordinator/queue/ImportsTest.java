@@ -30,6 +30,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A queue that imports another one's export continues as that one would (Q15).
 class ImportsTest {
@@ -222,6 +224,34 @@ class ImportsTest {
                         .map(one -> one.range().start() + " " + one.death().reason())
                         .toList());
         assertTrue(copy.take(9).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aLetterThatWasKickedAloneNeitherRunsTwiceNorShortensAKick(int kicked) {
+        create(settings().deadTopic(Optional.of("dead")));
+        both(bench -> QueueBench.put(bench.dead, 7));
+        for (long offset : List.of(1L, 5L, 2L, 6L)) {
+            var single = Optional.of(new QueueRequest.Single(source.dead.id, offset + 1, false));
+            source.ask(new QueueRequest.Kick(QUEUE, source.id(), Long.MAX_VALUE, Optional.empty(), single));
+            if (offset == 5) {
+                assertEquals(List.of("0:1#1", "0:5#1"), drain(source, false));
+            }
+        }
+        if (kicked > 0) {
+            source.ask(new QueueRequest.Kick(QUEUE, source.id(), kicked));
+        }
+
+        copy.ask(imported(export()));
+        copy.pass(5000);
+
+        var all = List.of("0:0#1", "0:2#1", "0:3#1", "0:4#1", "0:6#1");
+        int ready = kicked > 0 ? 4 : 0;
+        assertEquals(all.size() - ready, copy.describe().deadLetters());
+        assertEquals(ready, copy.describe().backlog().lag());
+        assertEquals(all.subList(0, ready), drain(copy, false));
+        copy.ask(new QueueRequest.Kick(QUEUE, copy.id(), 99));
+        assertEquals(all.subList(ready, all.size()), drain(copy, false));
     }
 
     private void both(Consumer<QueueBench> step) {

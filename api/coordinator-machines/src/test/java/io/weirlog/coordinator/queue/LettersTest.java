@@ -98,6 +98,16 @@ class LettersTest {
         assertFigures(5, 4, 1);
     }
 
+    @Test
+    void theCountHasTheLettersThatArriveWhileItIsTaken() {
+        bench.dead.append(SimPartition.Kind.UNDECIDED, 0);
+        bench.pass(6000);
+        put(bench.dead, 2);
+        bench.dead.endTransaction(SimPartition.Kind.COMMITTED);
+        bench.pass(60_000);
+        assertFigures(13, 0, 0);
+    }
+
     private QueueRequest kickingOnly(long offset, boolean onlyCounts) {
         var single = new QueueRequest.Single(bench.dead.id, offset + 1, onlyCounts);
         return new QueueRequest.Kick(QUEUE, bench.id(), Long.MAX_VALUE, Optional.empty(), Optional.of(single));

@@ -2,6 +2,7 @@ package io.weirlog.coordinator.queue;
 
 import static io.weirlog.common.Invariant.check;
 
+import io.weirlog.common.LeaderEpoch;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.coordinator.Decision;
 import io.weirlog.coordinator.Moment;
@@ -9,6 +10,7 @@ import io.weirlog.coordinator.RequestNumber;
 import io.weirlog.coordinator.queue.JobModel.Job;
 import io.weirlog.coordinator.queue.JobModel.Phase;
 import io.weirlog.coordinator.queue.message.Claim;
+import io.weirlog.coordinator.queue.message.JobList;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.Offer;
 import io.weirlog.coordinator.queue.message.QueueDescription;
@@ -17,8 +19,10 @@ import io.weirlog.coordinator.queue.message.QueueEvent;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Totals;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,6 +40,7 @@ final class QueueOracle {
     private final TakeOracle takes;
     private final ParkingOracle parking;
     private final Map<Long, Long> unaccountedByGeneration = new HashMap<>();
+    private final Map<Long, List<Long>> singlesByGeneration = new HashMap<>();
     private Map<TopicPartition, Cursor> cursors = Map.of();
 
     QueueOracle(QueueSim sim, String name, StoredState.Queue stored, Moment now) {
@@ -65,7 +70,13 @@ final class QueueOracle {
             if (stored.meta.isPresent() && cursor.unresolved().isEmpty()) {
                 long now = stored.unaccounted(partition, cursor);
                 var before = unaccountedByGeneration.put(cursor.generation(), now);
-                check(before == null || before == now, "Q3: records are neither open nor counted: %s", cursor);
+                var singles = new ArrayList<>(cursor.marks().singles());
+                singles.removeAll(singlesByGeneration.getOrDefault(cursor.generation(), List.of()));
+                singlesByGeneration.put(cursor.generation(), cursor.marks().singles());
+                check(
+                        before == null || before - singles.size() == now,
+                        "Q3: records are neither open nor counted: %s",
+                        cursor);
             }
         });
     }
@@ -140,10 +151,18 @@ final class QueueOracle {
         for (var slot : stored.unfinished()) {
             var span = slot.span();
             var before = cursors.get(span.partition());
-            long from = before == null || before.generation() != span.generation()
-                    ? 0
-                    : before.position().offset();
-            for (long offset = Math.max(from, span.start()); offset < span.end() && !stored.isVoid(slot); offset++) {
+            boolean isNew = before == null || before.generation() != span.generation();
+            for (long offset = span.start(); offset < span.end() && !stored.isVoid(slot); offset++) {
+                boolean isSingle = isSingle(stored.cursors, span.partition(), offset);
+                if (!isNew
+                        && (isSingle(cursors, span.partition(), offset)
+                                || (!isSingle
+                                        && offset
+                                                < Objects.requireNonNull(before)
+                                                        .position()
+                                                        .offset()))) {
+                    continue;
+                }
                 var partition = sim.topics.partition(span.partition());
                 var entry = partition
                         .written(offset, span.epoch())
@@ -151,6 +170,10 @@ final class QueueOracle {
                 check(entry.isPresent(), "Q4: offset %d is no job: %s", offset, slot);
                 check(model.job(partition.id, offset).isEmpty(), "Q10: offset %d is in two slots", offset);
                 var job = new Job(partition, new JobModel.Identity(model.incarnation, span.generation(), entry.get()));
+                // A loaded job may have been a single that its cursor has passed and forgotten.
+                if (isSingle || (isNew && partition.topic.equals("dead") && span.keyHash() == Offer.Run.NO_KEY)) {
+                    job.key = Offer.Run.NO_KEY;
+                }
                 model.jobs.add(job);
                 parking.passed(job);
                 added.accept(job, slot);
@@ -159,9 +182,18 @@ final class QueueOracle {
         cursors = stored.meta.isEmpty() ? Map.of() : new LinkedHashMap<>(stored.cursors);
     }
 
-    /// A letter is opened only within the range of an earlier kick, which also decides who gets it.
+    private static boolean isSingle(Map<TopicPartition, Cursor> cursors, TopicPartition partition, long offset) {
+        var cursor = cursors.get(partition);
+        return cursor != null && cursor.marks().singles().contains(offset);
+    }
+
+    /// A letter is opened only on its own kick, or within the range of an earlier one, which also decides who gets it.
     private void checkKicked(Job job) {
-        if (model.settings.deadTopic().equals(Optional.of(job.partition.topic))) {
+        if (isSingle(stored.cursors, job.partition.id, job.offset())) {
+            var kick = new QueueRequest.Single(job.partition.id, job.offset() + 1, false);
+            check(sim.history.singleKicks.contains(Map.entry(name, kick)), "Q12: nobody has kicked %s", job);
+            sim.count("letters opened ahead");
+        } else if (model.settings.deadTopic().equals(Optional.of(job.partition.topic))) {
             var kick = Objects.requireNonNull(cursors.get(job.partition.id)).kick();
             check(job.offset() < kick.end(), "Q12: %s is opened beyond %s", job, kick);
             if (kick.redrives()) {
@@ -212,15 +244,30 @@ final class QueueOracle {
                     takes.offered(demand, offer);
                     // Any other record that has lost its slot fails the comparison.
                     model.jobs.removeIf(job -> !job.partition.has(job.identity.entry()) && !isStored(job));
+                    // A truncation that is found late makes a single of the new leader a dead letter again.
+                    model.jobs.removeIf(job -> offer instanceof Offer.Truncated
+                            && job.partition.id.equals(demand.partition())
+                            && job.identity.entry().epoch
+                                    > demand.epoch().map(LeaderEpoch::value).orElse(0)
+                            && isSingle(cursors, job.partition.id, job.offset())
+                            && !isStored(job));
                 }
             }
-            case QueueRequest.Describe _ -> checkFigures(((QueueReply.Described) reply.orElseThrow()).queue());
+            case QueueRequest.Describe _ -> {
+                var described = (QueueReply.Described) reply.orElseThrow();
+                checkFigures(described.queue());
+                described
+                        .queue()
+                        .partitions()
+                        .forEach(one -> checkList(one, described.jobs().orElseThrow()));
+            }
             case QueueRequest.Create _,
                     QueueRequest.Alter _,
                     QueueRequest.Seek _,
                     QueueRequest.Kick _,
                     QueueRequest.Obstructed _,
                     QueueRequest.Export _,
+                    QueueRequest.CountApplied _,
                     QueueRequest.Import _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Delete _,
@@ -279,6 +326,27 @@ final class QueueOracle {
                 queue.backlog());
         parking.checkStarts(queue);
         queue.full().ifPresent(limit -> sim.count("full: " + limit));
+    }
+
+    /// The list has each open job, and no single that is finished. No open letter is also listed as dead.
+    private void checkList(QueueDescription.Partition partition, JobList list) {
+        if (!SimOperator.TOPICS.contains(partition.topic())) {
+            return;
+        }
+        var id = partition.partition();
+        long unkicked = list.letterOffsets().getOrDefault(id.partition(), 0L);
+        var listed = list.jobs().stream().map(JobList.Job::place).toList();
+        for (long offset = 0; offset < sim.topics.partition(id).end(); offset++) {
+            var place = new JobList.Place(partition.topic(), id.partition(), offset);
+            if (model.job(id, offset).isPresent()) {
+                boolean isDead = partition.ofDeadTopic()
+                        && offset >= unkicked
+                        && !list.kickedLetters().contains(place);
+                check(listed.contains(place) && !isDead, "Q3: the open job %s is wrong in %s", place, list);
+            } else if (isSingle(stored.cursors, id, offset)) {
+                check(!listed.contains(place), "Q3: the finished job %s is in %s", place, list);
+            }
+        }
     }
 
     private long living(Phase phase) {

@@ -39,6 +39,7 @@ final class QueueSim {
     final List<String> queues;
     final QueueSwitches switches;
     final boolean isMemoryTight;
+    final boolean kicksAlone;
     private final boolean prints;
     private final int lossPercent;
     private final Map<String, Long> counts = new HashMap<>();
@@ -47,8 +48,14 @@ final class QueueSim {
 
     record Result(Map<String, Long> counts, long traceHash) {}
 
-    /// @param prints whether to print each step
     QueueSim(long seed, Optional<QueueBug> bug, boolean prints) {
+        this(seed, bug, prints, false);
+    }
+
+    /// @param prints whether to print each step
+    /// @param kicksAlone whether clients also write dead letters and kick single ones
+    QueueSim(long seed, Optional<QueueBug> bug, boolean prints, boolean kicksAlone) {
+        this.kicksAlone = kicksAlone;
         this.prints = prints;
         random = new SplittableRandom(seed);
         queues = random.nextInt(5) == 0 ? List.of("first", "second") : List.of("first");
@@ -84,7 +91,7 @@ final class QueueSim {
 
     private Optional<String> unfinished() {
         return queues.stream()
-                .flatMap(queue -> history.unfinished(queue).stream())
+                .flatMap(queue -> history.unfinished(queue, kicksAlone).stream())
                 .findFirst();
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class QueueSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.queues.seeds", 5000);
     private static final int QUICK_SEEDS = 100;
+    private static final int SINGLE_KICK_SEEDS = Integer.getInteger("weirlog.queues.seeds", 1500);
     private static final int FAILURES_MAX = 10;
     private static final int PROGRESS_SEEDS = 2500;
     private static final List<String> COVERED = List.of(
@@ -47,13 +48,24 @@ class QueueSimTest {
 
     @Test
     void invariantsHoldAndAllJobsFinish() {
-        run(QUICK_SEEDS);
+        run(QUICK_SEEDS, false);
     }
 
     @Test
     @Tag("long")
     void invariantsHoldAndAllJobsFinishWithAllSeeds() {
-        run(SEEDS);
+        run(SEEDS, false);
+    }
+
+    @Test
+    void singleKicksLoseAndRepeatNoLetter() {
+        run(QUICK_SEEDS, true);
+    }
+
+    @Test
+    @Tag("long")
+    void singleKicksLoseAndRepeatNoLetterWithAllSeeds() {
+        run(SINGLE_KICK_SEEDS, true);
     }
 
     @Test
@@ -65,10 +77,10 @@ class QueueSimTest {
         }
     }
 
-    private static void run(int seeds) {
+    private static void run(int seeds, boolean kicksAlone) {
         var only = Long.getLong("weirlog.queues.seed");
         if (only != null) {
-            System.out.println(new QueueSim(only, Optional.empty(), true).run());
+            System.out.println(new QueueSim(only, Optional.empty(), true, kicksAlone).run());
             return;
         }
         var failures = new ArrayList<String>();
@@ -78,7 +90,7 @@ class QueueSimTest {
                 break;
             }
             try {
-                new QueueSim(seed, Optional.empty(), false)
+                new QueueSim(seed, Optional.empty(), false, kicksAlone)
                         .run()
                         .counts()
                         .forEach((what, times) -> coverage.merge(what, times, Long::sum));
@@ -91,6 +103,7 @@ class QueueSimTest {
         }
         System.out.println(seeds + " seeds: " + coverage);
         assertEquals(List.of(), failures);
-        COVERED.forEach(what -> assertTrue(coverage.containsKey(what), () -> "no seed had " + what));
+        var covered = kicksAlone ? List.of("letters opened ahead") : COVERED;
+        covered.forEach(what -> assertTrue(coverage.containsKey(what), () -> "no seed had " + what));
     }
 }

@@ -6,6 +6,7 @@ import io.weirlog.coordinator.queue.JobModel.Identity;
 import io.weirlog.coordinator.queue.message.Claim;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Receipt;
 import io.weirlog.coordinator.queue.message.Settlement;
 import java.util.HashMap;
@@ -18,6 +19,9 @@ import java.util.Set;
 
 /// Checks the invariants that span coordinators, from committed records and from what workers and movers have learned.
 final class SimHistory {
+    /// What the operator has asked of each queue.
+    final Set<Map.Entry<String, QueueRequest.Single>> singleKicks = new HashSet<>();
+
     private final SimTopics topics;
     private final StoredState committed = new StoredState();
     private final Map<Delivery, Identity> deliveries = new HashMap<>();
@@ -95,7 +99,7 @@ final class SimHistory {
     }
 
     /// Returns what a queue has still to do: it must open and finish each job that its topics have.
-    Optional<String> unfinished(String name) {
+    Optional<String> unfinished(String name, boolean countsLetters) {
         var queue = committed.queue(name);
         if (queue.meta.isEmpty()) {
             return Optional.empty();
@@ -127,6 +131,42 @@ final class SimHistory {
                 }
             }
         }
-        return Optional.empty();
+        return meta.settings()
+                .deadTopic()
+                .filter(_ -> countsLetters)
+                .flatMap(topic -> wrongLetters(queue, meta, topic));
+    }
+
+    /// Each letter was opened, or is counted as dead. A queue learns of compaction only at a kick, and of a truncation
+    /// beyond its cursor only by a fork, which this simulator lacks.
+    private Optional<String> wrongLetters(StoredState.Queue queue, QueueMeta meta, String topic) {
+        long letters = 0;
+        boolean isExact = true;
+        for (var partition : topics.existing()) {
+            if (!partition.topic.equals(topic)) {
+                continue;
+            }
+            var cursor = queue.cursors.get(partition.id);
+            if (cursor == null || cursor.unresolved().isPresent()) {
+                return Optional.of("Q11: " + topic + " has no position: " + cursor);
+            }
+            long start = Objects.requireNonNull(starts.get(new Pass(meta.incarnation(), cursor.generation())));
+            isExact &= partition.epoch() == 0;
+            for (var entry : partition.entries()) {
+                isExact &= !entry.compacted;
+                if (entry.offset < start || !entry.isJob(true) || entry.compacted || partition.epoch() > 0) {
+                    continue;
+                }
+                boolean isDead = entry.offset >= cursor.position().offset()
+                        && !cursor.marks().singles().contains((long) entry.offset);
+                if (isDead == opened.contains(new Identity(meta.incarnation(), cursor.generation(), entry))) {
+                    return Optional.of("Q12: the letter at " + entry + " is lost or would run twice: " + cursor);
+                }
+                letters += isDead ? 1 : 0;
+            }
+        }
+        return isExact && letters != meta.letters()
+                ? Optional.of("Q3: " + letters + " letters are counted as " + meta.letters() + ": " + queue.cursors)
+                : Optional.empty();
     }
 }

@@ -2,15 +2,18 @@ package io.weirlog.coordinator.queue;
 
 import io.weirlog.common.Offset;
 import io.weirlog.coordinator.queue.message.Configurer;
+import io.weirlog.coordinator.queue.message.JobList;
 import io.weirlog.coordinator.queue.message.QueueReply;
 import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.QueueRequest.Action;
 import io.weirlog.coordinator.queue.message.QueueSettings;
 import io.weirlog.coordinator.queue.message.Start;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
@@ -39,15 +42,14 @@ final class SimOperator {
                 this::control,
                 this::control,
                 this::kick,
-                this::kick,
-                this::recreateQueue,
-                this::changeTopic,
-                this::elect,
-                this::elect,
-                this::retain,
-                this::compact));
+                this::kick));
+        actions.addAll(Collections.<Runnable>nCopies(sim.kicksAlone ? 3 : 0, this::kickAlone));
+        actions.addAll(
+                List.of(this::recreateQueue, this::changeTopic, this::elect, this::elect, this::retain, this::compact));
         actions.removeIf(_ -> random.nextInt(3) == 0);
-        actions.add(() -> sim.tell(new QueueRequest.Describe(sim.any(sim.queues))));
+        var jobs = new JobList.Query(
+                Set.copyOf(TOPICS), Set.of(JobList.State.values()), new JobList.Place("", 0, 0), JobList.JOBS_MAX);
+        actions.add(() -> sim.tell(new QueueRequest.Describe(sim.any(sim.queues), Optional.of(jobs))));
     }
 
     void act() {
@@ -155,6 +157,25 @@ final class SimOperator {
                         sim.count(redrives ? "letters redriven" : "letters kicked");
                     }
                 });
+    }
+
+    /// Few jobs die in so short a run, so a client writes some letters.
+    private void kickAlone() {
+        var partition = sim.any(sim.topics.existing().stream()
+                .filter(each -> each.topic.equals("dead"))
+                .toList());
+        if (partition.entries().size() < 4 || random.nextInt(4) == 0) {
+            partition.append(SimPartition.Kind.COMMITTED, random.longs(4, 0, 4).toArray());
+        }
+        var queue = sim.any(sim.queues);
+        for (int kicks = random.nextInt(1, 4); kicks > 0; kicks--) {
+            var single = new QueueRequest.Single(partition.id, anyOffset(partition) + 1, random.nextInt(8) == 0);
+            sim.history.singleKicks.add(Map.entry(queue, single));
+            sim.call(
+                    new QueueRequest.Kick(queue, sim.newId(), Long.MAX_VALUE, Optional.empty(), Optional.of(single)),
+                    0,
+                    _ -> {});
+        }
     }
 
     private void recreateQueue() {

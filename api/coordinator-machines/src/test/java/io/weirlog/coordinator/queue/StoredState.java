@@ -66,7 +66,8 @@ final class StoredState {
             return meta.isEmpty()
                     || cursor == null
                     || cursor.generation() != slot.span().generation()
-                    || slot.span().start() >= cursor.position().offset();
+                    || (slot.span().start() >= cursor.position().offset()
+                            && !cursor.marks().singles().contains(slot.span().start()));
         }
 
         Totals totals() {
@@ -77,7 +78,8 @@ final class StoredState {
             return totals;
         }
 
-        /// The offsets before a cursor that are neither open nor counted. Only a seek or a truncation may change this.
+        /// The offsets before a cursor that are neither open nor counted. A single kick lowers it by one, and otherwise
+        /// only a seek or a truncation may change it.
         long unaccounted(TopicPartition partition, Cursor cursor) {
             var totals = cursor.totals();
             long rest = cursor.position().offset() - totals.done() - totals.dead() - totals.gone() - totals.skipped();

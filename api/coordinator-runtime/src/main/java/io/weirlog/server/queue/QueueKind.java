@@ -127,6 +127,7 @@ public final class QueueKind implements CoordinatorKind<QueueRequest, QueueReply
                     QueueRequest.Obstructed _,
                     QueueRequest.Describe _,
                     QueueRequest.Export _,
+                    QueueRequest.CountApplied _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.ListQueues _ -> false;
         };

@@ -21,6 +21,7 @@ import io.weirlog.server.grpc.plan.PlanApi;
 import io.weirlog.server.grpc.plan.RecordPlans;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.peer.MetadataPropagation;
+import io.weirlog.server.queue.routing.QueueControls;
 import io.weirlog.server.replication.LostOffsets;
 import io.weirlog.server.restore.BackupApi;
 import io.weirlog.server.restore.TrashApi;
@@ -48,7 +49,8 @@ final class AdminServices implements BrokerPart {
             StatusServices status,
             List<ServerServiceDefinition> others,
             BackupContext.Delays delays,
-            RecordPlans.Services records)
+            RecordPlans.Services records,
+            QueueControls queues)
             throws NodeStartException {
         var topics = broker.topics;
         var metadata = broker.metadata;
@@ -107,7 +109,7 @@ final class AdminServices implements BrokerPart {
                         Stream.of(backups.definition(status.flushes), trash.definition(), mirror.definition()))
                 .toList();
         var plans = new PlanApi(
-                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access, status.reports, records),
+                new PlanApi.Broker(topics, metadata.liveConfig(), broker.access, status.reports, records, queues),
                 Stream.concat(others.stream(), served.stream()).toList(),
                 dry -> new AccessApi(topics, dry, propagation, broker.access, capacity, executor).definition());
         forClients =

@@ -64,7 +64,8 @@ final class BrokerServices implements AutoCloseable {
                     backupServices,
                     new BackupContext.Delays(
                             coordinators.movers.puts()::restore, status.observations::takeDelayedCensus),
-                    new RecordPlans.Services(data.producer, coordinators.schemas.cache()));
+                    new RecordPlans.Services(data.producer, coordinators.schemas.cache()),
+                    coordinators.queues.queues().controls());
             parts = List.of(data, coordinators, status, admin);
         } catch (NodeStartException | RuntimeException | Error e) {
             resources.close();

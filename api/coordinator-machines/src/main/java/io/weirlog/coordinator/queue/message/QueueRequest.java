@@ -63,6 +63,9 @@ public sealed interface QueueRequest {
         }
     }
 
+    /// Replies [QueueReply.Controlled] with 1 if the queue remembers the request, and otherwise with 0.
+    record CountApplied(String queue, UUID request) implements ToQueue {}
+
     /// Replies [QueueReply.Exported].
     record Export(String queue) implements ToQueue {}
 

@@ -122,6 +122,7 @@ public final class RequestChecks {
                 jobs.ifPresent(query -> within("the size of a page", query.jobsMax(), 1, JobList.JOBS_MAX));
             case QueueRequest.Alter _,
                     QueueRequest.Export _,
+                    QueueRequest.CountApplied _,
                     QueueRequest.DescribeLosses _,
                     QueueRequest.Withdraw _,
                     QueueRequest.GiveBackAfter _,

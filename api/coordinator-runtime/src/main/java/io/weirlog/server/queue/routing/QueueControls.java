@@ -1,5 +1,6 @@
 package io.weirlog.server.queue.routing;
 
+import com.google.protobuf.ByteString;
 import io.weirlog.internal.v1.ChangeQueueRequest;
 import io.weirlog.internal.v1.JobOffset;
 import io.weirlog.internal.v1.JobPartition;
@@ -49,6 +50,14 @@ public final class QueueControls {
                         .setJobs(done.getJobs())
                         .setCoordinator(done.getCoordinator())
                         .build());
+    }
+
+    /// Whether the queue has made the change with this id. It is false too if the queue is missing or does not tell.
+    public boolean wasMade(String queue, ByteString requestId) {
+        var request = RoutedQueues.change(queue).setRequestId(requestId).setCountApplied(true);
+        return calls.call(QueueRpcs.CHANGE, request.build())
+                .handle((reply, failure) -> failure == null && reply.getJobs() > 0)
+                .join();
     }
 
     private CompletableFuture<ChangeQueueRequest.Builder> change(ControlQueueRequest request, CallRights rights) {

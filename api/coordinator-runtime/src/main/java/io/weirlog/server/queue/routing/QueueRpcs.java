@@ -210,6 +210,7 @@ public final class QueueRpcs {
                         LeaseMessages.decode(job.getPartition()), job.getOffset() + 1, message.hasCheckKickJob());
                 yield new QueueRequest.Kick(queue, request, Long.MAX_VALUE, Optional.empty(), Optional.of(single));
             }
+            case COUNT_APPLIED -> new QueueRequest.CountApplied(queue, request);
             case READ_CONFIGURERS -> new QueueRequest.Describe(queue);
             case READ_LOSSES_TOPIC_ID ->
                 new QueueRequest.DescribeLosses(

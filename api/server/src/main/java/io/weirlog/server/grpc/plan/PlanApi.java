@@ -21,6 +21,7 @@ import io.weirlog.server.grpc.SiteGate;
 import io.weirlog.server.grpc.admin.MetadataRequests;
 import io.weirlog.server.grpc.auth.AccessControl;
 import io.weirlog.server.partition.TopicLookup;
+import io.weirlog.server.queue.routing.QueueControls;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.security.CallRights;
@@ -67,7 +68,8 @@ public final class PlanApi {
             LiveConfig config,
             AccessControl access,
             BrokerReports reports,
-            RecordPlans.Services records) {}
+            RecordPlans.Services records,
+            QueueControls queues) {}
 
     /// @param dryService creates a service whose requests have no `validate_only`, on a client that commits nothing
     public PlanApi(
@@ -136,9 +138,12 @@ public final class PlanApi {
     /// A client repeats a confirmation whose answer was lost. Its own change must not make the plan stale then.
     private boolean wasMade(Message request) {
         var field = request.getDescriptorForType().findFieldByName("request_id");
+        var queue = request.getDescriptorForType().findFieldByName("queue");
         return field != null
                 && request.getField(field) instanceof ByteString id
-                && broker.topics.image().state().requests().has(MetadataRequests.id(id));
+                && (queue != null
+                        ? broker.queues.wasMade((String) request.getField(queue), id)
+                        : broker.topics.image().state().requests().has(MetadataRequests.id(id)));
     }
 
     private static <R extends Message> Draft<R> described(Draft<R> draft) {

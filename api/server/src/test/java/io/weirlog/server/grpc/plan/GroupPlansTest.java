@@ -171,7 +171,8 @@ class GroupPlansTest {
     /// Confirms one of two equal plans. The other then has nothing to do.
     private void assertDoneOnce(Message.Builder request, String planned, String afterwards) {
         var late = plan(request).says(planned);
-        plan(request).confirm();
+        var own = plan(request);
+        assertEquals(own.confirm().getResponse(), own.confirm().getResponse(), "as after a lost answer");
         assertFalse(late.stale().says(afterwards).plan().hasTerms());
     }
 
