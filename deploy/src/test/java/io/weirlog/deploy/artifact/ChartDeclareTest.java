@@ -113,7 +113,7 @@ class ChartDeclareTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "declare=null apply=null",
+                "declare=null",
                 TOPIC + " apply.enabled=false",
                 TOPIC + " maintenance.pods[0]=weirlog-1",
                 CANARY + " " + MIRROR + " auth.enabled=false",
@@ -123,6 +123,11 @@ class ChartDeclareTest {
             })
     void nothingIsApplied(String values) {
         assertFalse(render(values + " apply.checkSchedule=@daily").toString().contains("declare.yaml"));
+    }
+
+    @Test
+    void theValuesOfAnOlderReleaseApplyNothing() {
+        assertFalse(render("declare=null apply=null").toString().contains("declare.yaml"));
     }
 
     @ParameterizedTest
