@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -27,7 +28,9 @@ import io.weirlog.v1.AclRule;
 import io.weirlog.v1.AdminServiceGrpc;
 import io.weirlog.v1.BackupServiceGrpc;
 import io.weirlog.v1.BalanceServiceGrpc;
+import io.weirlog.v1.Change;
 import io.weirlog.v1.ClusterServiceGrpc;
+import io.weirlog.v1.ConfirmChangeRequest;
 import io.weirlog.v1.ConsumerServiceGrpc;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.DeleteTopicRequest;
@@ -35,7 +38,9 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.ExplainServiceGrpc;
 import io.weirlog.v1.GroupsServiceGrpc;
 import io.weirlog.v1.MirrorServiceGrpc;
+import io.weirlog.v1.PlanChangeRequest;
 import io.weirlog.v1.PlanServiceGrpc;
+import io.weirlog.v1.PlanTerms;
 import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.QuorumServiceGrpc;
@@ -44,6 +49,7 @@ import io.weirlog.v1.SchemaServiceGrpc;
 import io.weirlog.v1.SettingsServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
 import io.weirlog.v1.TrashServiceGrpc;
+import io.weirlog.wire.Changes;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -163,7 +169,7 @@ class AccessMatrixTest {
                 "docs/reference/rights.md has: | `Service.Method`, `OtherMethod` | what each takes |");
         try (var node = new Callers(Callers.setup(folder, "on").start())) {
             for (var method : METHODS.values()) {
-                check(node, method, Objects.requireNonNull(rows.get(Rpc.shortName(method.getFullMethodName()))));
+                check(node, method, rows);
             }
             assertEquals(List.of(), wrong);
         }
@@ -188,7 +194,7 @@ class AccessMatrixTest {
                     .toList();
             assertTrue(offered.size() > 40);
             for (var row : offered) {
-                check(node, row.descriptor(), Objects.requireNonNull(rows.get(row.shortName())));
+                check(node, row.descriptor(), rows);
             }
             assertEquals(List.of(), wrong);
         }
@@ -219,10 +225,46 @@ class AccessMatrixTest {
                 .deleteTopic(DeleteTopicRequest.newBuilder().setName(RESOURCE).build());
     }
 
-    private <Q, R> void check(Callers node, MethodDescriptor<Q, R> method, String words) throws Exception {
+    /// A plan and its confirmation take the rights of the planned call.
+    private void check(Callers node, MethodDescriptor<?, ?> method, Map<String, String> rows) throws Exception {
         var name = Rpc.shortName(method.getFullMethodName());
-        var marshaller = (PrototypeMarshaller<Q>) method.getRequestMarshaller();
-        var requests = SomeRequest.naming((Message) Objects.requireNonNull(marshaller.getMessagePrototype()), RESOURCE);
+        if (!name.startsWith("PlanService.")) {
+            check(node, method, name, Objects.requireNonNull(rows.get(name)), requests(method));
+            return;
+        }
+        var changes = Change.getDescriptor().getOneofs().getFirst().getFields().stream()
+                .map(FieldDescriptor::getMessageType)
+                .toList();
+        for (var planned : METHODS.values()) {
+            if (changes.contains(prototype(planned).getDescriptorForType())) {
+                var call = Rpc.shortName(planned.getFullMethodName());
+                var requests = requests(planned).stream()
+                        .map(request -> planning(method, Changes.of(request)))
+                        .toList();
+                check(node, method, name + " of " + call, Objects.requireNonNull(rows.get(call)), requests);
+            }
+        }
+    }
+
+    private static Message planning(MethodDescriptor<?, ?> method, Change change) {
+        return prototype(method) instanceof PlanChangeRequest
+                ? PlanChangeRequest.newBuilder().setChange(change).build()
+                : ConfirmChangeRequest.newBuilder()
+                        .setTerms(PlanTerms.newBuilder().setChange(change))
+                        .build();
+    }
+
+    private static List<Message> requests(MethodDescriptor<?, ?> method) {
+        return SomeRequest.naming(prototype(method), RESOURCE);
+    }
+
+    private static Message prototype(MethodDescriptor<?, ?> method) {
+        return (Message)
+                Objects.requireNonNull(((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype());
+    }
+
+    private void check(Callers node, MethodDescriptor<?, ?> method, String name, String words, List<Message> requests)
+            throws Exception {
         if (words.equals("nothing")) {
             served(name + " by nobody", node.channel, method, requests);
             return;
