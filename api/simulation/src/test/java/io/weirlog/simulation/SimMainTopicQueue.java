@@ -19,6 +19,8 @@ import java.util.function.BooleanSupplier;
 final class SimMainTopicQueue {
     private static final String NAME = "main";
 
+    private static final int LATE_TAKES_MAX = 10;
+
     private final ClusterSim cluster;
     private final SimQueueCalls calls;
     private final SkipOracle oracle;
@@ -44,7 +46,9 @@ final class SimMainTopicQueue {
             isCreated = calls.create(create.build());
         }
         var take = TakeRequest.newBuilder().setQueue(NAME).setMaxJobs(500).setMaxWait(Durations.fromSeconds(1));
-        while (goesOn.getAsBoolean()) {
+        // A late record may arrive with the last take. Its job would hold the topic's retention for ever.
+        var lateTakes = 0;
+        while (goesOn.getAsBoolean() || (take.getSettlementsCount() > 0 && lateTakes++ < LATE_TAKES_MAX)) {
             calls.attempt(1, () -> calls.queues().take(take.build())).ifPresent(taken -> {
                 take.clearSettlements();
                 var fails = !cluster.isCalm() && calls.random().nextInt(3) == 0;
