@@ -96,8 +96,12 @@ final class Losses {
         var jobs = with(queue, source, new LostJobs.Range(firstUnfinished(source), Long.MAX_VALUE));
         var wanted = new KeptPositions.Kept<>(queue.name(), source.partition(), jobs);
         if (kept.admits(wanted, topics.trash(), older -> remove(older, changes))) {
+            // The progress would show jobs as finished that were deleted behind an open one.
+            boolean hidesLoss = kept.get(queue.name(), source.partition()).stream()
+                    .flatMap(known -> known.ranges().stream())
+                    .anyMatch(range -> range.to() > firstUnfinished(source));
             var detailed = Exports.of(queue, source, topics)
-                    .filter(progress -> keepsProgress && progress.sizeBytes() <= PROGRESS_BYTES_MAX)
+                    .filter(progress -> keepsProgress && !hidesLoss && progress.sizeBytes() <= PROGRESS_BYTES_MAX)
                     .map(jobs::with)
                     .filter(one -> kept.fitsEasily(queue.name(), one));
             store(queue, source, detailed.orElse(jobs), changes);
