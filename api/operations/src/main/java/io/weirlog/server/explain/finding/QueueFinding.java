@@ -39,8 +39,7 @@ public sealed interface QueueFinding extends Finding {
     public record BlockedKey(String queue, PartitionName partition, long offset, long blocked)
             implements QueueFinding {}
 
-    /// @param topic the dead topic, or empty if the jobs were only counted
-    /// @param topic has an empty name if the caller may not see the dead topic
+    /// @param topic the dead topic, or empty if the jobs were only counted; nameless if the caller may not see it
     public record DeadJobs(String queue, long jobs, Optional<String> topic) implements QueueFinding {}
 
     public record LettersStuck(String queue, LetterObstacle obstacle) implements QueueFinding {}

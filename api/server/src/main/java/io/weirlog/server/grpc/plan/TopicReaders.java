@@ -47,8 +47,7 @@ final class TopicReaders {
             for (var queue : page.get().getQueuesList()) {
                 if (queue.getTopicsList().stream()
                         .anyMatch(one -> one.getTopic().equals(topic))) {
-                    var figures = queue.getFigures();
-                    long jobs = figures.getReady() + figures.getLeased() + figures.getWaiting();
+                    long jobs = JobPlans.unfinished(queue.getFigures());
                     rows.add(List.of("queue " + queue.getQueue(), count(jobs, "unfinished job")));
                 }
             }
