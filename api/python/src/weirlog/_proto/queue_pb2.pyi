@@ -337,30 +337,38 @@ class PutRecords(_message.Message):
     def __init__(self, partition: _Optional[int] = ..., base_offset: _Optional[int] = ..., record_count: _Optional[int] = ...) -> None: ...
 
 class PutRequest(_message.Message):
-    __slots__ = ["delay", "due_time", "partition", "records", "request_id", "topic"]
+    __slots__ = ["delay", "due_time", "in_doubt", "partition", "records", "request_id", "ticket", "topic"]
     DELAY_FIELD_NUMBER: _ClassVar[int]
     DUE_TIME_FIELD_NUMBER: _ClassVar[int]
+    IN_DOUBT_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
     TOPIC_FIELD_NUMBER: _ClassVar[int]
     delay: _duration_pb2.Duration
     due_time: _timestamp_pb2.Timestamp
+    in_doubt: bool
     partition: int
     records: _containers.RepeatedCompositeFieldContainer[_common_pb2.Record]
     request_id: bytes
+    ticket: bytes
     topic: str
-    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., records: _Optional[_Iterable[_Union[_common_pb2.Record, _Mapping]]] = ..., delay: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., request_id: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., partition: _Optional[int] = ..., records: _Optional[_Iterable[_Union[_common_pb2.Record, _Mapping]]] = ..., delay: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., request_id: _Optional[bytes] = ..., ticket: _Optional[bytes] = ..., in_doubt: bool = ...) -> None: ...
 
 class PutResponse(_message.Message):
-    __slots__ = ["due_time", "records", "repeated"]
+    __slots__ = ["due_time", "records", "repeated", "ticket", "ticket_refused"]
     DUE_TIME_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     REPEATED_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
+    TICKET_REFUSED_FIELD_NUMBER: _ClassVar[int]
     due_time: _timestamp_pb2.Timestamp
     records: _containers.RepeatedCompositeFieldContainer[PutRecords]
     repeated: bool
-    def __init__(self, records: _Optional[_Iterable[_Union[PutRecords, _Mapping]]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., repeated: bool = ...) -> None: ...
+    ticket: bytes
+    ticket_refused: bool
+    def __init__(self, records: _Optional[_Iterable[_Union[PutRecords, _Mapping]]] = ..., due_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., repeated: bool = ..., ticket: _Optional[bytes] = ..., ticket_refused: bool = ...) -> None: ...
 
 class QueueFigures(_message.Message):
     __slots__ = ["blocked", "dead", "dead_letters", "delayed", "delayed_gone", "deleted_letters", "done", "dying", "expired", "gone", "gone_by", "kicked", "leased", "oldest_age", "pending", "put", "ready", "repeated", "retried", "suspects", "waiting"]

@@ -17,7 +17,7 @@ from weirlog._proto import common_pb2 as weirlog_dot___proto_dot_common__pb2
 from weirlog._proto import groups_pb2 as weirlog_dot___proto_dot_groups__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!weirlog/_proto/transactions.proto\x12\x0eweirlog.python\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1bweirlog/_proto/common.proto\x1a\x1bweirlog/_proto/groups.proto\"\xdb\x01\n\x0cWriteRequest\x12\x12\n\nrequest_id\x18\x01 \x01(\x0c\x12-\n\x07records\x18\x02 \x03(\x0b\x32\x1c.weirlog.python.TopicRecords\x12-\n\x07offsets\x18\x03 \x01(\x0b\x32\x1c.weirlog.python.GroupOffsets\x12*\n\x07timeout\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12-\n\x08receipts\x18\x05 \x01(\x0b\x32\x1b.weirlog.python.JobReceipts\"*\n\x0bJobReceipts\x12\r\n\x05queue\x18\x01 \x01(\t\x12\x0c\n\x04\x64one\x18\x02 \x03(\x0c\"\xc2\x01\n\x0cTopicRecords\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x15\n\x08topic_id\x18\x02 \x01(\x0cH\x00\x88\x01\x01\x12\x16\n\tpartition\x18\x03 \x01(\x05H\x01\x88\x01\x01\x12\'\n\x07records\x18\x04 \x03(\x0b\x32\x16.weirlog.python.Record\x12\x30\n\x0b\x63ompression\x18\x05 \x01(\x0e\x32\x1b.weirlog.python.CompressionB\x0b\n\t_topic_idB\x0c\n\n_partition\"x\n\x0cGroupOffsets\x12\x10\n\x08group_id\x18\x01 \x01(\t\x12\x11\n\tmember_id\x18\x02 \x01(\t\x12\x14\n\x0cmember_epoch\x18\x03 \x01(\x05\x12-\n\x07offsets\x18\x04 \x03(\x0b\x32\x1c.weirlog.python.OffsetCommit\"c\n\rWriteResponse\x12/\n\x07records\x18\x01 \x03(\x0b\x32\x1e.weirlog.python.WrittenRecords\x12\x10\n\x08repeated\x18\x02 \x01(\x08\x12\x0f\n\x07visible\x18\x03 \x01(\x08\"\x85\x01\n\x0eWrittenRecords\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\x0c\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x13\n\x0b\x62\x61se_offset\x18\x04 \x01(\x03\x12\x14\n\x0crecord_count\x18\x05 \x01(\x05\x12\x14\n\x0cleader_epoch\x18\x06 \x01(\x05\"\xb1\x01\n\x17InitTransactionsRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12*\n\x07timeout\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x17\n\nrequest_id\x18\x03 \x01(\x0cH\x00\x88\x01\x01\x12(\n\x07routing\x18\x04 \x01(\x0e\x32\x17.weirlog.python.RoutingB\r\n\x0b_request_id\"t\n\x18InitTransactionsResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12+\n\x0b\x63oordinator\x18\x03 \x01(\x0b\x32\x16.weirlog.python.Leader\"\xea\x01\n\x15\x45ndTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12\x13\n\x0bproducer_id\x18\x02 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x03 \x01(\x05\x12\x33\n\x07outcome\x18\x04 \x01(\x0e\x32\".weirlog.python.TransactionOutcome\x12+\n\x08max_wait\x18\x05 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x06 \x01(\x0e\x32\x17.weirlog.python.Routing\"\x83\x01\n\x16\x45ndTransactionResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12\x0f\n\x07visible\x18\x03 \x01(\x08\x12+\n\x0b\x63oordinator\x18\x04 \x01(\x0b\x32\x16.weirlog.python.Leader\"r\n\x17ListTransactionsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x30\n\x06states\x18\x03 \x03(\x0e\x32 .weirlog.python.TransactionState\"\x98\x01\n\x18ListTransactionsResponse\x12\x38\n\x0ctransactions\x18\x01 \x03(\x0b\x32\".weirlog.python.TransactionSummary\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12)\n\x08problems\x18\x03 \x03(\x0b\x32\x17.weirlog.python.Problem\"\xe9\x01\n\x12TransactionSummary\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12/\n\x05state\x18\x02 \x01(\x0e\x32 .weirlog.python.TransactionState\x12\x13\n\x0bproducer_id\x18\x03 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x04 \x01(\x05\x12.\n\nbegin_time\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12+\n\x0b\x63oordinator\x18\x06 \x01(\x0b\x32\x16.weirlog.python.Leader\"`\n\x1a\x44\x65scribeTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\"\xce\x02\n\x1b\x44\x65scribeTransactionResponse\x12\x33\n\x07summary\x18\x01 \x01(\x0b\x32\".weirlog.python.TransactionSummary\x12*\n\x07timeout\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x33\n\npartitions\x18\x03 \x03(\x0b\x32\x1f.weirlog.python.TopicPartitions\x12\x31\n\x0e\x61\x62orted_within\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x37\n\rlast_ended_by\x18\x05 \x01(\x0e\x32 .weirlog.python.TransactionEnder\x12-\n\tused_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\xec\x01\n\x17\x41\x62ortTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\r\n\x05topic\x18\x03 \x01(\t\x12\x16\n\tpartition\x18\x04 \x01(\x05H\x00\x88\x01\x01\x12\x18\n\x0bproducer_id\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x1b\n\x0eproducer_epoch\x18\x06 \x01(\x05H\x02\x88\x01\x01\x42\x0c\n\n_partitionB\x0e\n\x0c_producer_idB\x11\n\x0f_producer_epoch\"G\n\x18\x41\x62ortTransactionResponse\x12+\n\x0b\x63oordinator\x18\x01 \x01(\x0b\x32\x16.weirlog.python.Leader\"b\n\x1c\x44\x65leteTransactionalIdRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\"L\n\x1d\x44\x65leteTransactionalIdResponse\x12+\n\x0b\x63oordinator\x18\x01 \x01(\x0b\x32\x16.weirlog.python.Leader*x\n\x12TransactionOutcome\x12#\n\x1fTRANSACTION_OUTCOME_UNSPECIFIED\x10\x00\x12\x1e\n\x1aTRANSACTION_OUTCOME_COMMIT\x10\x01\x12\x1d\n\x19TRANSACTION_OUTCOME_ABORT\x10\x02*\xf0\x01\n\x10TransactionState\x12!\n\x1dTRANSACTION_STATE_UNSPECIFIED\x10\x00\x12\x1b\n\x17TRANSACTION_STATE_EMPTY\x10\x01\x12\x1a\n\x16TRANSACTION_STATE_OPEN\x10\x02\x12 \n\x1cTRANSACTION_STATE_COMMITTING\x10\x03\x12\x1e\n\x1aTRANSACTION_STATE_ABORTING\x10\x04\x12\x1f\n\x1bTRANSACTION_STATE_COMMITTED\x10\x05\x12\x1d\n\x19TRANSACTION_STATE_ABORTED\x10\x06*\xb4\x01\n\x10TransactionEnder\x12!\n\x1dTRANSACTION_ENDER_UNSPECIFIED\x10\x00\x12\x1e\n\x1aTRANSACTION_ENDER_PRODUCER\x10\x01\x12\x1d\n\x19TRANSACTION_ENDER_TIMEOUT\x10\x02\x12\x1e\n\x1aTRANSACTION_ENDER_TAKEOVER\x10\x03\x12\x1e\n\x1aTRANSACTION_ENDER_OPERATOR\x10\x04\x32\xd6\x05\n\x12TransactionService\x12\x44\n\x05Write\x12\x1c.weirlog.python.WriteRequest\x1a\x1d.weirlog.python.WriteResponse\x12\x65\n\x10InitTransactions\x12\'.weirlog.python.InitTransactionsRequest\x1a(.weirlog.python.InitTransactionsResponse\x12_\n\x0e\x45ndTransaction\x12%.weirlog.python.EndTransactionRequest\x1a&.weirlog.python.EndTransactionResponse\x12\x65\n\x10ListTransactions\x12\'.weirlog.python.ListTransactionsRequest\x1a(.weirlog.python.ListTransactionsResponse\x12n\n\x13\x44\x65scribeTransaction\x12*.weirlog.python.DescribeTransactionRequest\x1a+.weirlog.python.DescribeTransactionResponse\x12\x65\n\x10\x41\x62ortTransaction\x12\'.weirlog.python.AbortTransactionRequest\x1a(.weirlog.python.AbortTransactionResponse\x12t\n\x15\x44\x65leteTransactionalId\x12,.weirlog.python.DeleteTransactionalIdRequest\x1a-.weirlog.python.DeleteTransactionalIdResponseB\x11\n\rio.weirlog.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!weirlog/_proto/transactions.proto\x12\x0eweirlog.python\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1bweirlog/_proto/common.proto\x1a\x1bweirlog/_proto/groups.proto\"\x8d\x02\n\x0cWriteRequest\x12\x12\n\nrequest_id\x18\x01 \x01(\x0c\x12-\n\x07records\x18\x02 \x03(\x0b\x32\x1c.weirlog.python.TopicRecords\x12-\n\x07offsets\x18\x03 \x01(\x0b\x32\x1c.weirlog.python.GroupOffsets\x12*\n\x07timeout\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12-\n\x08receipts\x18\x05 \x01(\x0b\x32\x1b.weirlog.python.JobReceipts\x12\x13\n\x06ticket\x18\x06 \x01(\x0cH\x00\x88\x01\x01\x12\x10\n\x08in_doubt\x18\x07 \x01(\x08\x42\t\n\x07_ticket\"*\n\x0bJobReceipts\x12\r\n\x05queue\x18\x01 \x01(\t\x12\x0c\n\x04\x64one\x18\x02 \x03(\x0c\"\xc2\x01\n\x0cTopicRecords\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x15\n\x08topic_id\x18\x02 \x01(\x0cH\x00\x88\x01\x01\x12\x16\n\tpartition\x18\x03 \x01(\x05H\x01\x88\x01\x01\x12\'\n\x07records\x18\x04 \x03(\x0b\x32\x16.weirlog.python.Record\x12\x30\n\x0b\x63ompression\x18\x05 \x01(\x0e\x32\x1b.weirlog.python.CompressionB\x0b\n\t_topic_idB\x0c\n\n_partition\"x\n\x0cGroupOffsets\x12\x10\n\x08group_id\x18\x01 \x01(\t\x12\x11\n\tmember_id\x18\x02 \x01(\t\x12\x14\n\x0cmember_epoch\x18\x03 \x01(\x05\x12-\n\x07offsets\x18\x04 \x03(\x0b\x32\x1c.weirlog.python.OffsetCommit\"\x8b\x01\n\rWriteResponse\x12/\n\x07records\x18\x01 \x03(\x0b\x32\x1e.weirlog.python.WrittenRecords\x12\x10\n\x08repeated\x18\x02 \x01(\x08\x12\x0f\n\x07visible\x18\x03 \x01(\x08\x12\x0e\n\x06ticket\x18\x04 \x01(\x0c\x12\x16\n\x0eticket_refused\x18\x05 \x01(\x08\"\x85\x01\n\x0eWrittenRecords\x12\r\n\x05topic\x18\x01 \x01(\t\x12\x10\n\x08topic_id\x18\x02 \x01(\x0c\x12\x11\n\tpartition\x18\x03 \x01(\x05\x12\x13\n\x0b\x62\x61se_offset\x18\x04 \x01(\x03\x12\x14\n\x0crecord_count\x18\x05 \x01(\x05\x12\x14\n\x0cleader_epoch\x18\x06 \x01(\x05\"\xb1\x01\n\x17InitTransactionsRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12*\n\x07timeout\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x17\n\nrequest_id\x18\x03 \x01(\x0cH\x00\x88\x01\x01\x12(\n\x07routing\x18\x04 \x01(\x0e\x32\x17.weirlog.python.RoutingB\r\n\x0b_request_id\"t\n\x18InitTransactionsResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12+\n\x0b\x63oordinator\x18\x03 \x01(\x0b\x32\x16.weirlog.python.Leader\"\xea\x01\n\x15\x45ndTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12\x13\n\x0bproducer_id\x18\x02 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x03 \x01(\x05\x12\x33\n\x07outcome\x18\x04 \x01(\x0e\x32\".weirlog.python.TransactionOutcome\x12+\n\x08max_wait\x18\x05 \x01(\x0b\x32\x19.google.protobuf.Duration\x12(\n\x07routing\x18\x06 \x01(\x0e\x32\x17.weirlog.python.Routing\"\x83\x01\n\x16\x45ndTransactionResponse\x12\x13\n\x0bproducer_id\x18\x01 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x02 \x01(\x05\x12\x0f\n\x07visible\x18\x03 \x01(\x08\x12+\n\x0b\x63oordinator\x18\x04 \x01(\x0b\x32\x16.weirlog.python.Leader\"r\n\x17ListTransactionsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x30\n\x06states\x18\x03 \x03(\x0e\x32 .weirlog.python.TransactionState\"\x98\x01\n\x18ListTransactionsResponse\x12\x38\n\x0ctransactions\x18\x01 \x03(\x0b\x32\".weirlog.python.TransactionSummary\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12)\n\x08problems\x18\x03 \x03(\x0b\x32\x17.weirlog.python.Problem\"\xe9\x01\n\x12TransactionSummary\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12/\n\x05state\x18\x02 \x01(\x0e\x32 .weirlog.python.TransactionState\x12\x13\n\x0bproducer_id\x18\x03 \x01(\x03\x12\x16\n\x0eproducer_epoch\x18\x04 \x01(\x05\x12.\n\nbegin_time\x18\x05 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12+\n\x0b\x63oordinator\x18\x06 \x01(\x0b\x32\x16.weirlog.python.Leader\"`\n\x1a\x44\x65scribeTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\"\xce\x02\n\x1b\x44\x65scribeTransactionResponse\x12\x33\n\x07summary\x18\x01 \x01(\x0b\x32\".weirlog.python.TransactionSummary\x12*\n\x07timeout\x18\x02 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x33\n\npartitions\x18\x03 \x03(\x0b\x32\x1f.weirlog.python.TopicPartitions\x12\x31\n\x0e\x61\x62orted_within\x18\x04 \x01(\x0b\x32\x19.google.protobuf.Duration\x12\x37\n\rlast_ended_by\x18\x05 \x01(\x0e\x32 .weirlog.python.TransactionEnder\x12-\n\tused_time\x18\x06 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\"\xec\x01\n\x17\x41\x62ortTransactionRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\x12\r\n\x05topic\x18\x03 \x01(\t\x12\x16\n\tpartition\x18\x04 \x01(\x05H\x00\x88\x01\x01\x12\x18\n\x0bproducer_id\x18\x05 \x01(\x03H\x01\x88\x01\x01\x12\x1b\n\x0eproducer_epoch\x18\x06 \x01(\x05H\x02\x88\x01\x01\x42\x0c\n\n_partitionB\x0e\n\x0c_producer_idB\x11\n\x0f_producer_epoch\"G\n\x18\x41\x62ortTransactionResponse\x12+\n\x0b\x63oordinator\x18\x01 \x01(\x0b\x32\x16.weirlog.python.Leader\"b\n\x1c\x44\x65leteTransactionalIdRequest\x12\x18\n\x10transactional_id\x18\x01 \x01(\t\x12(\n\x07routing\x18\x02 \x01(\x0e\x32\x17.weirlog.python.Routing\"L\n\x1d\x44\x65leteTransactionalIdResponse\x12+\n\x0b\x63oordinator\x18\x01 \x01(\x0b\x32\x16.weirlog.python.Leader*x\n\x12TransactionOutcome\x12#\n\x1fTRANSACTION_OUTCOME_UNSPECIFIED\x10\x00\x12\x1e\n\x1aTRANSACTION_OUTCOME_COMMIT\x10\x01\x12\x1d\n\x19TRANSACTION_OUTCOME_ABORT\x10\x02*\xf0\x01\n\x10TransactionState\x12!\n\x1dTRANSACTION_STATE_UNSPECIFIED\x10\x00\x12\x1b\n\x17TRANSACTION_STATE_EMPTY\x10\x01\x12\x1a\n\x16TRANSACTION_STATE_OPEN\x10\x02\x12 \n\x1cTRANSACTION_STATE_COMMITTING\x10\x03\x12\x1e\n\x1aTRANSACTION_STATE_ABORTING\x10\x04\x12\x1f\n\x1bTRANSACTION_STATE_COMMITTED\x10\x05\x12\x1d\n\x19TRANSACTION_STATE_ABORTED\x10\x06*\xb4\x01\n\x10TransactionEnder\x12!\n\x1dTRANSACTION_ENDER_UNSPECIFIED\x10\x00\x12\x1e\n\x1aTRANSACTION_ENDER_PRODUCER\x10\x01\x12\x1d\n\x19TRANSACTION_ENDER_TIMEOUT\x10\x02\x12\x1e\n\x1aTRANSACTION_ENDER_TAKEOVER\x10\x03\x12\x1e\n\x1aTRANSACTION_ENDER_OPERATOR\x10\x04\x32\xd6\x05\n\x12TransactionService\x12\x44\n\x05Write\x12\x1c.weirlog.python.WriteRequest\x1a\x1d.weirlog.python.WriteResponse\x12\x65\n\x10InitTransactions\x12\'.weirlog.python.InitTransactionsRequest\x1a(.weirlog.python.InitTransactionsResponse\x12_\n\x0e\x45ndTransaction\x12%.weirlog.python.EndTransactionRequest\x1a&.weirlog.python.EndTransactionResponse\x12\x65\n\x10ListTransactions\x12\'.weirlog.python.ListTransactionsRequest\x1a(.weirlog.python.ListTransactionsResponse\x12n\n\x13\x44\x65scribeTransaction\x12*.weirlog.python.DescribeTransactionRequest\x1a+.weirlog.python.DescribeTransactionResponse\x12\x65\n\x10\x41\x62ortTransaction\x12\'.weirlog.python.AbortTransactionRequest\x1a(.weirlog.python.AbortTransactionResponse\x12t\n\x15\x44\x65leteTransactionalId\x12,.weirlog.python.DeleteTransactionalIdRequest\x1a-.weirlog.python.DeleteTransactionalIdResponseB\x11\n\rio.weirlog.v1P\x01\x62\x06proto3')
 
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, globals())
 _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'weirlog._proto.transactions_pb2', globals())
@@ -25,50 +25,50 @@ if _descriptor._USE_C_DESCRIPTORS == False:
 
   DESCRIPTOR._options = None
   DESCRIPTOR._serialized_options = b'\n\rio.weirlog.v1P\001'
-  _TRANSACTIONOUTCOME._serialized_start=3099
-  _TRANSACTIONOUTCOME._serialized_end=3219
-  _TRANSACTIONSTATE._serialized_start=3222
-  _TRANSACTIONSTATE._serialized_end=3462
-  _TRANSACTIONENDER._serialized_start=3465
-  _TRANSACTIONENDER._serialized_end=3645
+  _TRANSACTIONOUTCOME._serialized_start=3190
+  _TRANSACTIONOUTCOME._serialized_end=3310
+  _TRANSACTIONSTATE._serialized_start=3313
+  _TRANSACTIONSTATE._serialized_end=3553
+  _TRANSACTIONENDER._serialized_start=3556
+  _TRANSACTIONENDER._serialized_end=3736
   _WRITEREQUEST._serialized_start=177
-  _WRITEREQUEST._serialized_end=396
-  _JOBRECEIPTS._serialized_start=398
-  _JOBRECEIPTS._serialized_end=440
-  _TOPICRECORDS._serialized_start=443
-  _TOPICRECORDS._serialized_end=637
-  _GROUPOFFSETS._serialized_start=639
-  _GROUPOFFSETS._serialized_end=759
-  _WRITERESPONSE._serialized_start=761
-  _WRITERESPONSE._serialized_end=860
-  _WRITTENRECORDS._serialized_start=863
-  _WRITTENRECORDS._serialized_end=996
-  _INITTRANSACTIONSREQUEST._serialized_start=999
-  _INITTRANSACTIONSREQUEST._serialized_end=1176
-  _INITTRANSACTIONSRESPONSE._serialized_start=1178
-  _INITTRANSACTIONSRESPONSE._serialized_end=1294
-  _ENDTRANSACTIONREQUEST._serialized_start=1297
-  _ENDTRANSACTIONREQUEST._serialized_end=1531
-  _ENDTRANSACTIONRESPONSE._serialized_start=1534
-  _ENDTRANSACTIONRESPONSE._serialized_end=1665
-  _LISTTRANSACTIONSREQUEST._serialized_start=1667
-  _LISTTRANSACTIONSREQUEST._serialized_end=1781
-  _LISTTRANSACTIONSRESPONSE._serialized_start=1784
-  _LISTTRANSACTIONSRESPONSE._serialized_end=1936
-  _TRANSACTIONSUMMARY._serialized_start=1939
-  _TRANSACTIONSUMMARY._serialized_end=2172
-  _DESCRIBETRANSACTIONREQUEST._serialized_start=2174
-  _DESCRIBETRANSACTIONREQUEST._serialized_end=2270
-  _DESCRIBETRANSACTIONRESPONSE._serialized_start=2273
-  _DESCRIBETRANSACTIONRESPONSE._serialized_end=2607
-  _ABORTTRANSACTIONREQUEST._serialized_start=2610
-  _ABORTTRANSACTIONREQUEST._serialized_end=2846
-  _ABORTTRANSACTIONRESPONSE._serialized_start=2848
-  _ABORTTRANSACTIONRESPONSE._serialized_end=2919
-  _DELETETRANSACTIONALIDREQUEST._serialized_start=2921
-  _DELETETRANSACTIONALIDREQUEST._serialized_end=3019
-  _DELETETRANSACTIONALIDRESPONSE._serialized_start=3021
-  _DELETETRANSACTIONALIDRESPONSE._serialized_end=3097
-  _TRANSACTIONSERVICE._serialized_start=3648
-  _TRANSACTIONSERVICE._serialized_end=4374
+  _WRITEREQUEST._serialized_end=446
+  _JOBRECEIPTS._serialized_start=448
+  _JOBRECEIPTS._serialized_end=490
+  _TOPICRECORDS._serialized_start=493
+  _TOPICRECORDS._serialized_end=687
+  _GROUPOFFSETS._serialized_start=689
+  _GROUPOFFSETS._serialized_end=809
+  _WRITERESPONSE._serialized_start=812
+  _WRITERESPONSE._serialized_end=951
+  _WRITTENRECORDS._serialized_start=954
+  _WRITTENRECORDS._serialized_end=1087
+  _INITTRANSACTIONSREQUEST._serialized_start=1090
+  _INITTRANSACTIONSREQUEST._serialized_end=1267
+  _INITTRANSACTIONSRESPONSE._serialized_start=1269
+  _INITTRANSACTIONSRESPONSE._serialized_end=1385
+  _ENDTRANSACTIONREQUEST._serialized_start=1388
+  _ENDTRANSACTIONREQUEST._serialized_end=1622
+  _ENDTRANSACTIONRESPONSE._serialized_start=1625
+  _ENDTRANSACTIONRESPONSE._serialized_end=1756
+  _LISTTRANSACTIONSREQUEST._serialized_start=1758
+  _LISTTRANSACTIONSREQUEST._serialized_end=1872
+  _LISTTRANSACTIONSRESPONSE._serialized_start=1875
+  _LISTTRANSACTIONSRESPONSE._serialized_end=2027
+  _TRANSACTIONSUMMARY._serialized_start=2030
+  _TRANSACTIONSUMMARY._serialized_end=2263
+  _DESCRIBETRANSACTIONREQUEST._serialized_start=2265
+  _DESCRIBETRANSACTIONREQUEST._serialized_end=2361
+  _DESCRIBETRANSACTIONRESPONSE._serialized_start=2364
+  _DESCRIBETRANSACTIONRESPONSE._serialized_end=2698
+  _ABORTTRANSACTIONREQUEST._serialized_start=2701
+  _ABORTTRANSACTIONREQUEST._serialized_end=2937
+  _ABORTTRANSACTIONRESPONSE._serialized_start=2939
+  _ABORTTRANSACTIONRESPONSE._serialized_end=3010
+  _DELETETRANSACTIONALIDREQUEST._serialized_start=3012
+  _DELETETRANSACTIONALIDREQUEST._serialized_end=3110
+  _DELETETRANSACTIONALIDRESPONSE._serialized_start=3112
+  _DELETETRANSACTIONALIDRESPONSE._serialized_end=3188
+  _TRANSACTIONSERVICE._serialized_start=3739
+  _TRANSACTIONSERVICE._serialized_end=4465
 # @@protoc_insertion_point(module_scope)

@@ -206,28 +206,36 @@ class TransactionSummary(_message.Message):
     def __init__(self, transactional_id: _Optional[str] = ..., state: _Optional[_Union[TransactionState, str]] = ..., producer_id: _Optional[int] = ..., producer_epoch: _Optional[int] = ..., begin_time: _Optional[_Union[_timestamp_pb2.Timestamp, _Mapping]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class WriteRequest(_message.Message):
-    __slots__ = ["offsets", "receipts", "records", "request_id", "timeout"]
+    __slots__ = ["in_doubt", "offsets", "receipts", "records", "request_id", "ticket", "timeout"]
+    IN_DOUBT_FIELD_NUMBER: _ClassVar[int]
     OFFSETS_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_FIELD_NUMBER: _ClassVar[int]
+    in_doubt: bool
     offsets: GroupOffsets
     receipts: JobReceipts
     records: _containers.RepeatedCompositeFieldContainer[TopicRecords]
     request_id: bytes
+    ticket: bytes
     timeout: _duration_pb2.Duration
-    def __init__(self, request_id: _Optional[bytes] = ..., records: _Optional[_Iterable[_Union[TopicRecords, _Mapping]]] = ..., offsets: _Optional[_Union[GroupOffsets, _Mapping]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., receipts: _Optional[_Union[JobReceipts, _Mapping]] = ...) -> None: ...
+    def __init__(self, request_id: _Optional[bytes] = ..., records: _Optional[_Iterable[_Union[TopicRecords, _Mapping]]] = ..., offsets: _Optional[_Union[GroupOffsets, _Mapping]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., receipts: _Optional[_Union[JobReceipts, _Mapping]] = ..., ticket: _Optional[bytes] = ..., in_doubt: bool = ...) -> None: ...
 
 class WriteResponse(_message.Message):
-    __slots__ = ["records", "repeated", "visible"]
+    __slots__ = ["records", "repeated", "ticket", "ticket_refused", "visible"]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     REPEATED_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
+    TICKET_REFUSED_FIELD_NUMBER: _ClassVar[int]
     VISIBLE_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[WrittenRecords]
     repeated: bool
+    ticket: bytes
+    ticket_refused: bool
     visible: bool
-    def __init__(self, records: _Optional[_Iterable[_Union[WrittenRecords, _Mapping]]] = ..., repeated: bool = ..., visible: bool = ...) -> None: ...
+    def __init__(self, records: _Optional[_Iterable[_Union[WrittenRecords, _Mapping]]] = ..., repeated: bool = ..., visible: bool = ..., ticket: _Optional[bytes] = ..., ticket_refused: bool = ...) -> None: ...
 
 class WrittenRecords(_message.Message):
     __slots__ = ["base_offset", "leader_epoch", "partition", "record_count", "topic", "topic_id"]
