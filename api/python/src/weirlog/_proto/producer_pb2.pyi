@@ -151,54 +151,62 @@ class ProduceAppend(_message.Message):
     def __init__(self, correlation_id: _Optional[int] = ..., topic: _Optional[str] = ..., topic_alias: _Optional[int] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., producer: _Optional[_Union[ProducerSequence, _Mapping]] = ..., expected_base_offset: _Optional[int] = ..., compression: _Optional[_Union[_common_pb2.Compression, str]] = ..., imported: bool = ..., transactional_id: _Optional[str] = ..., records: _Optional[_Union[_common_pb2.RecordList, _Mapping]] = ..., batch: _Optional[bytes] = ...) -> None: ...
 
 class ProduceInitial(_message.Message):
-    __slots__ = ["acks", "client_id", "cluster_id", "routing", "timeout"]
+    __slots__ = ["acks", "client_id", "cluster_id", "grouped", "routing", "timeout"]
     ACKS_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    GROUPED_FIELD_NUMBER: _ClassVar[int]
     ROUTING_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_FIELD_NUMBER: _ClassVar[int]
     acks: _common_pb2.Acks
     client_id: str
     cluster_id: str
+    grouped: bool
     routing: _common_pb2.Routing
     timeout: _duration_pb2.Duration
-    def __init__(self, client_id: _Optional[str] = ..., cluster_id: _Optional[str] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ...) -> None: ...
+    def __init__(self, client_id: _Optional[str] = ..., cluster_id: _Optional[str] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., grouped: bool = ...) -> None: ...
 
 class ProduceInitialized(_message.Message):
-    __slots__ = ["broker_id", "cluster_id", "max_in_flight_appends", "max_in_flight_bytes", "max_request_bytes"]
+    __slots__ = ["broker_id", "cluster_id", "grouped", "max_in_flight_appends", "max_in_flight_bytes", "max_request_bytes"]
     BROKER_ID_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
+    GROUPED_FIELD_NUMBER: _ClassVar[int]
     MAX_IN_FLIGHT_APPENDS_FIELD_NUMBER: _ClassVar[int]
     MAX_IN_FLIGHT_BYTES_FIELD_NUMBER: _ClassVar[int]
     MAX_REQUEST_BYTES_FIELD_NUMBER: _ClassVar[int]
     broker_id: int
     cluster_id: str
+    grouped: bool
     max_in_flight_appends: int
     max_in_flight_bytes: int
     max_request_bytes: int
-    def __init__(self, cluster_id: _Optional[str] = ..., broker_id: _Optional[int] = ..., max_in_flight_appends: _Optional[int] = ..., max_in_flight_bytes: _Optional[int] = ..., max_request_bytes: _Optional[int] = ...) -> None: ...
+    def __init__(self, cluster_id: _Optional[str] = ..., broker_id: _Optional[int] = ..., max_in_flight_appends: _Optional[int] = ..., max_in_flight_bytes: _Optional[int] = ..., max_request_bytes: _Optional[int] = ..., grouped: bool = ...) -> None: ...
 
 class ProduceRequest(_message.Message):
-    __slots__ = ["append", "initial"]
+    __slots__ = ["append", "appends", "initial"]
+    APPENDS_FIELD_NUMBER: _ClassVar[int]
     APPEND_FIELD_NUMBER: _ClassVar[int]
     INITIAL_FIELD_NUMBER: _ClassVar[int]
     append: ProduceAppend
+    appends: _containers.RepeatedCompositeFieldContainer[ProduceAppend]
     initial: ProduceInitial
-    def __init__(self, initial: _Optional[_Union[ProduceInitial, _Mapping]] = ..., append: _Optional[_Union[ProduceAppend, _Mapping]] = ...) -> None: ...
+    def __init__(self, initial: _Optional[_Union[ProduceInitial, _Mapping]] = ..., append: _Optional[_Union[ProduceAppend, _Mapping]] = ..., appends: _Optional[_Iterable[_Union[ProduceAppend, _Mapping]]] = ...) -> None: ...
 
 class ProduceResponse(_message.Message):
-    __slots__ = ["draining", "heartbeat", "initial", "result", "throttled"]
+    __slots__ = ["draining", "heartbeat", "initial", "result", "results", "throttled"]
     DRAINING_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_FIELD_NUMBER: _ClassVar[int]
     INITIAL_FIELD_NUMBER: _ClassVar[int]
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
     RESULT_FIELD_NUMBER: _ClassVar[int]
     THROTTLED_FIELD_NUMBER: _ClassVar[int]
     draining: Draining
     heartbeat: Heartbeat
     initial: ProduceInitialized
     result: AppendResult
+    results: AppendResponse
     throttled: Throttled
-    def __init__(self, initial: _Optional[_Union[ProduceInitialized, _Mapping]] = ..., result: _Optional[_Union[AppendResult, _Mapping]] = ..., draining: _Optional[_Union[Draining, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., throttled: _Optional[_Union[Throttled, _Mapping]] = ...) -> None: ...
+    def __init__(self, initial: _Optional[_Union[ProduceInitialized, _Mapping]] = ..., result: _Optional[_Union[AppendResult, _Mapping]] = ..., draining: _Optional[_Union[Draining, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., throttled: _Optional[_Union[Throttled, _Mapping]] = ..., results: _Optional[_Union[AppendResponse, _Mapping]] = ...) -> None: ...
 
 class ProducerSequence(_message.Message):
     __slots__ = ["base_sequence", "client_id", "producer_epoch", "producer_id"]

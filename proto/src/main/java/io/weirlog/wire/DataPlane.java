@@ -43,6 +43,7 @@ public final class DataPlane {
             Batch.BATCHES_FIELD_NUMBER,
             response -> response.hasBatch() ? List.of(response.getBatch()) : List.of());
 
+    private final BufferSource buffers;
     private final MethodDescriptor<Framed<AppendRequest>, AppendResponse> append;
     private final MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce;
     private final MethodDescriptor<FetchRequest, Framed<FetchResponse>> fetch;
@@ -50,6 +51,7 @@ public final class DataPlane {
 
     /// Creates the methods. Received payloads are copied to memory from `buffers`, unless they stay in network memory.
     public DataPlane(BufferSource buffers) {
+        this.buffers = buffers;
         append = ProducerServiceGrpc.getAppendMethod().toBuilder(
                         new FramedMarshaller<>(APPEND, buffers), plain(AppendResponse.getDefaultInstance()))
                 .build();
@@ -70,6 +72,20 @@ public final class DataPlane {
 
     public MethodDescriptor<Framed<ProduceRequest>, ProduceResponse> produce() {
         return produce;
+    }
+
+    /// Returns one of a request's `appends` as a request of its own. Its batch is copied, because the memory limits
+    /// count each batch alone, and one that waits for a slow partition must not hold the whole message.
+    public Framed<ProduceRequest> alone(ProduceAppend append) {
+        var request = ProduceRequest.newBuilder();
+        if (append.getBatch().isEmpty()) {
+            return Framed.of(request.setAppend(append).build());
+        }
+        var lease = buffers.take(append.getBatch().size());
+        append.getBatch().copyTo(lease.buffer());
+        return Framed.of(
+                request.setAppend(append.toBuilder().clearBatch()).build(),
+                ReceivedPayload.of(lease.buffer().flip(), lease.release()));
     }
 
     public MethodDescriptor<FetchRequest, Framed<FetchResponse>> fetch() {

@@ -77,7 +77,7 @@ public final class ImportStream implements AutoCloseable {
                 case INITIAL -> events.add(new Opened(response.getInitial()));
                 case RESULT -> events.add(new Answered(response.getResult()));
                 case DRAINING -> events.add(new Draining());
-                case HEARTBEAT, THROTTLED, RESPONSE_NOT_SET -> {}
+                case HEARTBEAT, THROTTLED, RESULTS, RESPONSE_NOT_SET -> {}
             }
             call.request(1);
         }

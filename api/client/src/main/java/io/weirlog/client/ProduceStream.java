@@ -306,7 +306,7 @@ final class ProduceStream {
                             + delay.getNanos();
                 }
                 // A newer broker may send unknown message types.
-                case HEARTBEAT, RESPONSE_NOT_SET -> {}
+                case HEARTBEAT, RESULTS, RESPONSE_NOT_SET -> {}
             }
         }
 

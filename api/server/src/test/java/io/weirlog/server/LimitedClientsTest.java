@@ -3,7 +3,9 @@ package io.weirlog.server;
 import static io.weirlog.server.fixture.SomeRequests.appendRequest;
 import static io.weirlog.server.fixture.SomeRequests.creditOf;
 import static io.weirlog.server.fixture.SomeRequests.fetchOf;
+import static io.weirlog.server.fixture.SomeRequests.grouped;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.openGroupedProduce;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.partitionsRequest;
 import static io.weirlog.server.fixture.SomeRequests.produceRequest;
@@ -260,6 +262,21 @@ class LimitedClientsTest {
         requests.onNext(openProduce("debtor"));
         assertTrue(responses.next().hasInitial());
         assertTrue(responses.next().hasThrottled());
+        requests.onError(new IllegalStateException("the test is over"));
+    }
+
+    @Test
+    void eachAppendOfAMessageWaitsForTheQuota() throws InterruptedException {
+        limit("grouping", "bytes_written_per_second", 10_000);
+        var responses = new StreamProbe<ProduceResponse>();
+        var requests = ProducerServiceGrpc.newStub(leader.channel).produce(responses);
+        requests.onNext(openGroupedProduce("grouping"));
+        requests.onNext(grouped(
+                produceRequest(1, TOPIC, 0, recordOfSize(500_000)), produceRequest(2, TOPIC, 0, recordOfSize(1))));
+        assertTrue(responses.next().hasInitial());
+        assertTrue(responses.next().hasThrottled());
+        assertEquals(1, responses.next().getResults().getResultsCount());
+        assertTrue(responses.isSilentFor(100));
         requests.onError(new IllegalStateException("the test is over"));
     }
 

@@ -1,6 +1,9 @@
 package io.weirlog.server;
 
+import static io.weirlog.server.fixture.SomeRequests.grouped;
+import static io.weirlog.server.fixture.SomeRequests.openGroupedProduce;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
+import static io.weirlog.server.fixture.SomeRequests.produceRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -24,6 +27,7 @@ import io.weirlog.v1.ProducerServiceGrpc;
 import io.weirlog.v1.Record;
 import io.weirlog.v1.RecordList;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +59,17 @@ class ProduceStreamTest {
             requests.onNext(openProduce("test"));
             assertEquals(node.node.clusterId(), responses.next().getInitial().getClusterId());
             return this;
+        }
+
+        Stream groupedInitial() throws InterruptedException {
+            requests.onNext(openGroupedProduce("test"));
+            assertTrue(responses.next().getInitial().getGrouped());
+            return this;
+        }
+
+        void assertEndedBy(ProduceRequest mistake) throws InterruptedException {
+            requests.onNext(mistake);
+            assertTrue(responses.failure().getMessage().contains("at most 256 entries"));
         }
 
         void append(ProduceAppend.Builder append) {
@@ -101,6 +116,55 @@ class ProduceStreamTest {
         stream.responses.completion();
         assertEquals("v0", node.values(topic, 0).get(0));
         assertEquals(1000, node.values(topic, 0).size());
+    }
+
+    /// The appends are several times the limit of those in flight.
+    @Test
+    void aGroupedStreamCarriesManyAppendsAndResultsInAMessage(TestInfo test) throws InterruptedException {
+        var topic = topic(test, 2, Map.of());
+        var stream = new Stream().groupedInitial();
+        var message = ProduceRequest.newBuilder();
+        for (var i = 0; i < 1000; i++) {
+            var append = records(i, topic, i % 2, "v" + i);
+            message.addAppends(
+                    i % 3 == 0
+                            ? append.setBatch(ByteString.copyFrom(TestNode.batch(Compression.NONE, "v" + i)))
+                            : append);
+            if (message.getAppendsCount() == 100) {
+                stream.requests.onNext(message.build());
+                message.clear();
+            }
+        }
+        stream.append(records(1000, topic, 0, "v1000"));
+        stream.requests.onCompleted();
+        var answered = new TreeSet<Long>();
+        var messages = 0;
+        for (; answered.size() <= 1000; messages++) {
+            for (var result : stream.responses
+                    .next(ProduceResponse::hasResults)
+                    .getResults()
+                    .getResultsList()) {
+                assertTrue(result.hasAppended() && answered.add(result.getCorrelationId()), result::toString);
+                assertEquals(result.getCorrelationId() / 2, result.getAppended().getBaseOffset());
+            }
+        }
+        stream.responses.completion();
+        assertTrue(messages < 500, messages + " messages");
+        assertEquals(List.of("v1", "v3", "v5"), node.values(topic, 1).subList(0, 3));
+    }
+
+    @Test
+    void appendsAreRefusedWithoutAgreementBesideAnAppendAndBeyondTheLimit(TestInfo test) throws InterruptedException {
+        var topic = topic(test, 1, Map.of());
+        var one = produceRequest(1, topic, 0, TestNode.records("x"));
+        new Stream().initial().assertEndedBy(grouped(one));
+        new Stream()
+                .groupedInitial()
+                .assertEndedBy(grouped(one).toBuilder().mergeFrom(one).build());
+        new Stream()
+                .groupedInitial()
+                .assertEndedBy(grouped(Collections.nCopies(257, one).toArray(ProduceRequest[]::new)));
+        assertEquals(List.of(), node.values(topic, 0));
     }
 
     @Test

@@ -194,7 +194,7 @@ final class FaultyBroker implements AutoCloseable {
 
     private static boolean isAppended(Message message) {
         return message instanceof AppendResponse
-                || (message instanceof ProduceResponse response && response.hasResult());
+                || (message instanceof ProduceResponse response && (response.hasResult() || response.hasResults()));
     }
 
     private static UnknownFieldSet unknown() {

@@ -152,7 +152,7 @@ final class TargetStream {
                 throttledUntilNanos = System.nanoTime()
                         + TimeUnit.SECONDS.toNanos(
                                 response.getThrottled().getDelay().getSeconds());
-            case HEARTBEAT, RESPONSE_NOT_SET -> {}
+            case HEARTBEAT, RESULTS, RESPONSE_NOT_SET -> {}
         }
     }
 

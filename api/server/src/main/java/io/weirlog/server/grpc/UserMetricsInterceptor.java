@@ -11,6 +11,7 @@ import io.weirlog.server.metrics.UserMeters;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.ProduceResponse;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,10 @@ public final class UserMetricsInterceptor implements ServerInterceptor {
             public void sendMessage(R message) {
                 var account = meters.of(origin.client());
                 account.sent(QuotaInterceptor.sizeBytes(message));
-                if (refusesAppend(message)) {
-                    account.refused();
+                for (var result : results(message)) {
+                    if (isRefusal(result.getFailure().getProblem().getCode())) {
+                        account.refused();
+                    }
                 }
                 super.sendMessage(message);
             }
@@ -63,12 +66,13 @@ public final class UserMetricsInterceptor implements ServerInterceptor {
         };
     }
 
-    private static boolean refusesAppend(Object answer) {
-        return answer instanceof ProduceResponse response && isRefusal(response.getResult());
-    }
-
-    private static boolean isRefusal(AppendResult result) {
-        return result.hasFailure() && isRefusal(result.getFailure().getProblem().getCode());
+    private static List<AppendResult> results(Object answer) {
+        if (!(answer instanceof ProduceResponse response)) {
+            return List.of();
+        }
+        return response.hasResult()
+                ? List.of(response.getResult())
+                : response.getResults().getResultsList();
     }
 
     private static boolean isRefusal(int code) {

@@ -17,6 +17,12 @@ final class ExpectedResults {
         requestsOwed = requestsMax;
     }
 
+    /// One message has brought several appends. Each counts as a request that was asked for.
+    void grouped(int appends) {
+        requestsOwed -= appends - 1;
+        requestsComing += appends - 1;
+    }
+
     /// An append is about to be handed to its partitions; [#submitted] follows, whatever happens.
     void submitting() {
         submitting = true;

@@ -179,7 +179,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
                 }
                 case RESULT -> arrived(response.getResult(), told);
                 case DRAINING -> state = state == State.OPEN ? State.CLOSING : state;
-                case HEARTBEAT, THROTTLED, RESPONSE_NOT_SET -> {}
+                case HEARTBEAT, THROTTLED, RESULTS, RESPONSE_NOT_SET -> {}
             }
             leaveWhenEmpty();
         }

@@ -10,6 +10,7 @@ import io.weirlog.server.grpc.OpenStreams;
 import io.weirlog.server.metrics.RequestMonitor;
 import io.weirlog.server.request.RequestOrigin;
 import io.weirlog.server.security.CallRights;
+import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.AppendResult;
 import io.weirlog.v1.Draining;
 import io.weirlog.v1.Heartbeat;
@@ -20,6 +21,7 @@ import io.weirlog.v1.ProduceInitialized;
 import io.weirlog.v1.ProduceRequest;
 import io.weirlog.v1.ProduceResponse;
 import io.weirlog.v1.Throttled;
+import io.weirlog.wire.DataPlane;
 import io.weirlog.wire.Framed;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Serves one Produce stream: accepts appends up to its in-flight limit and sends each result as soon as it is known.
+/// A grouped stream sends the results that one thread's work has brought in one message.
 ///
 /// Requests come one after the other from the call's executor; results come from the partitions' owners. Both meet in
 /// this object's monitor, which is held only to count and to hand a message to the transport.
@@ -38,6 +41,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     /// The in-flight limit for a client with a quota. It is low because all in-flight appends wait while the client is
     /// throttled, and each has a deadline.
     private static final int LIMITED_IN_FLIGHT_MAX = 16;
+    /// Gathered results leave at once at this size, far below the limit of any client.
+    private static final int GATHERED_BYTES_MAX = 64 << 10;
 
     private final NodeFacts facts;
     private final OpenStreams openStreams;
@@ -45,6 +50,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     /// Opens the route for a client id.
     private final Function<String, AppendRoute> routes;
     private final RequestMonitor monitor;
+    private final DataPlane methods;
     private final ServerCallStreamObserver<ProduceResponse> responses;
     private final CallRights rights = CallRights.current();
     private final Map<Integer, String> aliases = new HashMap<>();
@@ -52,6 +58,9 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     private @Nullable AppendRoute route;
     private final ExpectedResults expected = new ExpectedResults();
     private final ProduceQuota quota;
+    private final AppendResponse.Builder gathered = AppendResponse.newBuilder();
+    private int gatheredBytes;
+    private boolean grouped;
     private boolean halfClosed;
     private boolean draining;
     private boolean ended;
@@ -59,18 +68,19 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     /// When an append was last answered, or arrived while none was waiting.
     private long progressNanos;
 
+    record Dependencies(
+            NodeFacts facts, OpenStreams openStreams, Appender appender, RequestMonitor monitor, DataPlane methods) {}
+
     ProduceStream(
-            NodeFacts facts,
-            OpenStreams openStreams,
-            Appender appender,
+            Dependencies shared,
             Function<String, AppendRoute> routes,
-            RequestMonitor monitor,
             ServerCallStreamObserver<ProduceResponse> responses) {
-        this.facts = facts;
-        this.openStreams = openStreams;
-        this.appender = appender;
+        this.facts = shared.facts();
+        this.openStreams = shared.openStreams();
+        this.appender = shared.appender();
         this.routes = routes;
-        this.monitor = monitor;
+        this.monitor = shared.monitor();
+        this.methods = shared.methods();
         this.responses = responses;
         this.quota = new ProduceQuota(new ProduceQuota.Stream() {
             @Override
@@ -103,14 +113,39 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
 
     @Override
     public void onNext(Framed<ProduceRequest> framed) {
+        if (framed.message().getAppendsCount() > 0) {
+            framed.close();
+            onAppends(framed.message());
+            return;
+        }
         switch (framed.message().getRequestCase()) {
             case INITIAL -> onInitial(framed.message().getInitial());
-            case APPEND -> receive(framed);
+            case APPEND -> {
+                receive(framed);
+                if (grouped) {
+                    requestOwed();
+                }
+            }
             case REQUEST_NOT_SET -> {
                 framed.close();
                 fail(ServerProblems.invalidRequest("a request is neither `initial` nor `append`"));
             }
         }
+    }
+
+    private void onAppends(ProduceRequest request) {
+        int count = request.getAppendsCount();
+        int countMax = facts.limits().produceMaxInFlightAppends();
+        if (!grouped || request.hasInitial() || request.hasAppend() || count > countMax) {
+            fail(ServerProblems.invalidRequest("`appends` needs a stream that is `grouped`, a message of its own,"
+                    + " and at most " + countMax + " entries"));
+            return;
+        }
+        synchronized (this) {
+            expected.grouped(count);
+        }
+        request.getAppendsList().forEach(append -> receive(methods.alone(append)));
+        requestOwed();
     }
 
     private void onInitial(ProduceInitial request) {
@@ -131,7 +166,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
                         .setBrokerId(facts.nodeId().value())
                         .setMaxInFlightAppends(facts.limits().produceMaxInFlightAppends() - keptBack())
                         .setMaxInFlightBytes(facts.limits().requestMemoryBytesPerAddress())
-                        .setMaxRequestBytes(facts.limits().maxRequestBytes()))
+                        .setMaxRequestBytes(facts.limits().maxRequestBytes())
+                        .setGrouped(grouped))
                 .build());
         quota.opened();
         requestOwed();
@@ -140,6 +176,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     private synchronized boolean begin(ProduceInitial request) {
         if (!ended) {
             initial = request;
+            grouped = request.getGrouped();
             RequestOrigin.current().named(request.getClientId());
             expected.begin(facts.limits().produceMaxInFlightAppends());
             route = routes.apply(request.getClientId());
@@ -240,18 +277,41 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     }
 
     private void onResult(long correlationId, long begunNanos, AppendResult.Builder result) {
-        var response = ProduceResponse.newBuilder()
-                .setResult(result.setCorrelationId(correlationId))
-                .build();
+        var built = result.setCorrelationId(correlationId).build();
         long nowNanos = System.nanoTime();
         synchronized (this) {
             progressNanos = nowNanos;
             expected.arrived();
-            send(response);
+            if (grouped) {
+                gather(built);
+            } else {
+                send(ProduceResponse.newBuilder().setResult(built).build());
+            }
             completeIfDone();
         }
         monitor.produced(result.hasFailure() ? result.getFailure().getProblem().getCode() : 0, nowNanos - begunNanos);
-        CallerRunsExecutor.afterwards(this::requestOwed);
+        CallerRunsExecutor.afterwards(() -> {
+            sendGathered();
+            requestOwed();
+        });
+    }
+
+    private void gather(AppendResult result) {
+        gathered.addResults(result);
+        gatheredBytes += result.getSerializedSize();
+        if (gatheredBytes >= GATHERED_BYTES_MAX) {
+            sendGathered();
+        }
+    }
+
+    /// Must precede the stream's end, because a client may take an append without a result for one that was not taken.
+    private synchronized void sendGathered() {
+        if (gathered.getResultsCount() > 0) {
+            var response = ProduceResponse.newBuilder().setResults(gathered).build();
+            gathered.clear();
+            gatheredBytes = 0;
+            send(response);
+        }
     }
 
     /// Requests one more message for each answered request, unless the client has stopped reading. Must not run inside
@@ -269,7 +329,8 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
         if (ended || quota.isHeld() || !responses.isReady()) {
             return 0;
         }
-        return quota.isLimited() ? expected.takeOneOwed(keptBack()) : expected.takeRequestsOwed();
+        // A message of a grouped stream may use up the whole limit.
+        return grouped || quota.isLimited() ? expected.takeOneOwed(keptBack()) : expected.takeRequestsOwed();
     }
 
     private int keptBack() {
@@ -284,6 +345,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     }
 
     private synchronized void fail(Problem problem) {
+        sendGathered();
         if (!ended) {
             end();
             responses.onError(Problems.toStatus(problem));
@@ -295,6 +357,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
             return;
         }
         if (halfClosed && !quota.hasAppends()) {
+            sendGathered();
             end();
             responses.onCompleted();
         } else if (draining) {
@@ -314,6 +377,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     /// Sends a heartbeat on an idle stream, unless the client has stopped reading.
     @Override
     public synchronized void heartbeat() {
+        sendGathered();
         if (initial != null && !sentSinceHeartbeat && responses.isReady()) {
             send(ProduceResponse.newBuilder()
                     .setHeartbeat(Heartbeat.getDefaultInstance())

@@ -91,9 +91,8 @@ public final class ProducerApi implements AutoCloseable {
     }
 
     private StreamObserver<Framed<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
-        return new ProduceStream(
-                facts, openStreams, appender, this::streamRoute, monitor, (ServerCallStreamObserver<ProduceResponse>)
-                        responses);
+        var shared = new ProduceStream.Dependencies(facts, openStreams, appender, monitor, methods);
+        return new ProduceStream(shared, this::streamRoute, (ServerCallStreamObserver<ProduceResponse>) responses);
     }
 
     /// Must run in the stream's gRPC context, so that the route's links end with the call.

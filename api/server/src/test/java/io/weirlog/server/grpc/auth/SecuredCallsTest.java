@@ -1,9 +1,11 @@
 package io.weirlog.server.grpc.auth;
 
 import static io.weirlog.server.fixture.Refusals.refusal;
+import static io.weirlog.server.fixture.SomeRequests.grouped;
 import static io.weirlog.server.fixture.SomeRequests.initRequest;
 import static io.weirlog.server.fixture.SomeRequests.memberOf;
 import static io.weirlog.server.fixture.SomeRequests.openConsume;
+import static io.weirlog.server.fixture.SomeRequests.openGroupedProduce;
 import static io.weirlog.server.fixture.SomeRequests.openProduce;
 import static io.weirlog.server.fixture.SomeRequests.produceRequest;
 import static io.weirlog.server.fixture.SomeRequests.readerOf;
@@ -57,6 +59,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -184,6 +187,27 @@ class SecuredCallsTest {
                 ErrorReason.ERROR_REASON_NOT_ALLOWED,
                 answers.failure().getReason(),
                 "there is nothing left that it may write to");
+    }
+
+    @Test
+    void eachAppendOfAMessageNeedsItsOwnRight() throws Exception {
+        allow("writer", AclOperation.ACL_OPERATION_WRITE, "orders");
+        var answers = new StreamProbe<ProduceResponse>();
+        var requests = ProducerServiceGrpc.newStub(node.as("writer")).produce(answers);
+        requests.onNext(openGroupedProduce("test"));
+        requests.onNext(grouped(append(1, "orders"), append(2, "secrets"), append(3, "orders")));
+        requests.onCompleted();
+        var outcomes = new TreeMap<Long, String>();
+        while (outcomes.size() < 3) {
+            for (var result : answers.next().getResults().getResultsList()) {
+                outcomes.put(
+                        result.getCorrelationId(),
+                        result.hasAppended()
+                                ? "stored"
+                                : result.getFailure().getProblem().getReason().name());
+            }
+        }
+        assertEquals(List.of("stored", "ERROR_REASON_NOT_ALLOWED", "stored"), List.copyOf(outcomes.values()));
     }
 
     private StreamProbe<ConsumeResponse> reading(Channel channel) throws Exception {
