@@ -124,6 +124,11 @@ public final class Figures {
         return values.isEmpty() ? OptionalDouble.empty() : OptionalDouble.of(median(values));
     }
 
+    String medianText(String row, String contender) {
+        var values = values(row, contender);
+        return values.isEmpty() ? "–" : format(median(values));
+    }
+
     private String cell(Map<String, List<Double>> byContender, String contender) {
         var values = byContender.getOrDefault(contender, List.of());
         if (values.isEmpty()) {

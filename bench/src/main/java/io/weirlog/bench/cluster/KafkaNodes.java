@@ -29,6 +29,7 @@ public final class KafkaNodes extends Nodes {
     private static final int CONTROLLER = 1;
     private static final int PEER = 2;
     private static final int PORTS_EACH = 3;
+    private static final String MAIN = "kafka.Kafka";
     private static final String TRUST_STORE = "ssl.truststore.location";
     private static final String CLUSTER_ID = "d2VpcmxvZy1iZW5jaC0xMg";
 
@@ -106,8 +107,12 @@ public final class KafkaNodes extends Nodes {
     @Override
     public void startAll() throws IOException, InterruptedException {
         format();
-        for (int id = 1; id <= count(); id++) {
-            start(id);
+        if (sharesJvm()) {
+            launchShared(java(SHARED_HEAP), MAIN, id -> List.of(file(id).toString()), Map.of());
+        } else {
+            for (int id = 1; id <= count(); id++) {
+                start(id);
+            }
         }
         try (var admin = Admin.create(kafkaClientConfig())) {
             new Polling(READY_SECONDS_MAX, LOOK_AGAIN_MILLIS)
@@ -123,11 +128,13 @@ public final class KafkaNodes extends Nodes {
                 "<configuration><appender name=\"C\" class=\"ch.qos.logback.core.ConsoleAppender\"><encoder><pattern>%d %p %c %m%n</pattern></encoder></appender><root level=\"WARN\"><appender-ref ref=\"C\"/></root></configuration>\n");
         var formats = new ArrayList<NodeProcess>();
         for (int id = 1; id <= count(); id++) {
-            var file = folder().resolve("node-" + id + ".properties");
+            var file = file(id);
             try (var writer = Files.newBufferedWriter(file)) {
                 properties(id).store(writer, null);
             }
-            var format = java(logging, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file.toString());
+            var format = java(heap);
+            format.add("-XX:TieredStopAtLevel=1");
+            format.addAll(List.of("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file.toString()));
             formats.add(NodeProcess.start(format, Map.of(), folder().resolve("format-" + id + ".out")));
         }
         for (var format : formats) {
@@ -145,32 +152,34 @@ public final class KafkaNodes extends Nodes {
 
     @Override
     public void launch(int id) throws IOException {
-        var file = folder().resolve("node-" + id + ".properties");
-        var command = java(logging(), "kafka.Kafka", file.toString());
+        var command = java(heap);
+        command.addAll(List.of(MAIN, file(id).toString()));
         launch(id, command, Map.of());
+    }
+
+    private Path file(int id) {
+        return folder().resolve("node-" + id + ".properties");
     }
 
     private Path logging() {
         return folder().resolve("logback.xml");
     }
 
-    private List<String> java(Path logging, String main, String... arguments) {
-        var command = new ArrayList<>(List.of(
+    /// Returns the command of a JVM up to its main class.
+    private List<String> java(String heapSize) {
+        return new ArrayList<>(List.of(
                 NodeProcess.JAVA,
-                "-Xmx" + heap,
-                "-Xms" + heap,
+                "-Xmx" + heapSize,
+                "-Xms" + heapSize,
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-Djava.awt.headless=true",
                 NodeProcess.LOCAL_JMX,
-                "-Dlogback.configurationFile=" + logging,
+                "-Dlogback.configurationFile=" + logging(),
                 "-cp",
-                System.getProperty("java.class.path"),
-                main));
-        command.addAll(List.of(arguments));
-        return command;
+                System.getProperty("java.class.path")));
     }
 
     private Properties properties(int id) {

@@ -59,8 +59,15 @@ public final class NodeProcess {
 
     /// Waits for an output line with this prefix.
     public void awaitLine(String beginning, long secondsMax) throws IOException, InterruptedException {
+        awaitLines(beginning, 1, secondsMax);
+    }
+
+    void awaitLines(String beginning, int count, long secondsMax) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
-        while (Files.readAllLines(output).stream().noneMatch(line -> line.startsWith(beginning))) {
+        while (Files.readAllLines(output).stream()
+                        .filter(line -> line.startsWith(beginning))
+                        .count()
+                < count) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 throw new IOException("no line \"" + beginning + "\":\n" + Files.readString(output));
             }
@@ -80,6 +87,10 @@ public final class NodeProcess {
             throw new IOException("the process does not exit:\n" + output());
         }
         return process.exitValue();
+    }
+
+    public long pid() {
+        return process.pid();
     }
 
     public boolean isAlive() {
@@ -144,7 +155,7 @@ public final class NodeProcess {
 
     /// Returns the part of [#cpu] that the JIT compilers' threads have used. Without Linux's `/proc` it is zero.
     public Duration compilersCpu() {
-        return Duration.ofNanos(ThreadUse.compilersOf(this).values().stream()
+        return Duration.ofNanos(ThreadUse.compilersOf(procFolder()).values().stream()
                 .mapToLong(nanos -> nanos)
                 .sum());
     }

@@ -2,6 +2,7 @@ package io.weirlog.bench.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Nodes of one cluster, each a process, numbered from 1 on.
+/// Nodes of one cluster, numbered from 1 on. Each is a process, unless they [#shareJvm].
 public abstract class Nodes implements AutoCloseable {
-    private static final Polling DELETION = new Polling(120, 100);
+    /// This is the heap of a JVM that all nodes share.
+    static final String SHARED_HEAP = "1500m";
+
+    private static final Polling DELETION = new Polling(120, 20);
     private static final long COMMAND_SECONDS_MAX = 300;
 
     private final Path folder;
@@ -27,7 +32,9 @@ public abstract class Nodes implements AutoCloseable {
     private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
     private final List<DelayProxy> proxies = new ArrayList<>();
     private Optional<Network> network = Optional.empty();
+    private final List<SlowDisk> watchedDisks = new ArrayList<>();
     private int directoriesEach = 1;
+    private boolean sharesJvm;
 
     Nodes(Path folder, int count, int portsEach) throws IOException {
         this.folder = folder;
@@ -53,6 +60,44 @@ public abstract class Nodes implements AutoCloseable {
     /// Gives the nodes TLS, logins and racks. This must follow any [#placeIn], and precede the first start.
     public void secureWith(ClusterFolder cluster) throws IOException {
         throw new UnsupportedOperationException("these nodes have no logins");
+    }
+
+    /// Lets all nodes run in one JVM, which compiles their code only once. No node can then be stopped alone. This must
+    /// precede the first start.
+    public final void shareJvm() {
+        sharesJvm = true;
+    }
+
+    final boolean sharesJvm() {
+        return sharesJvm;
+    }
+
+    /// Prepares for [#syncs] and [#delaySyncs]. This must follow any [#shareJvm], and precede the first start.
+    public final void watchSyncs() throws IOException, InterruptedException {
+        for (var id = 1; id <= (sharesJvm ? 1 : count); id++) {
+            watchedDisks.add(new SlowDisk(this, id, ""));
+        }
+    }
+
+    /// Returns the number of syncs that all nodes have made.
+    public final long syncs() throws IOException {
+        var syncs = 0L;
+        for (var disk : watchedDisks) {
+            syncs += disk.syncs();
+        }
+        return syncs;
+    }
+
+    /// Adds this time to each further sync of every node.
+    public final void delaySyncs(Duration delay) throws IOException {
+        for (var disk : watchedDisks) {
+            disk.delaySyncs(delay);
+        }
+    }
+
+    /// Puts a node's main directory on this file system. This must precede the first start.
+    public final void placeData(int id, Path disk) throws IOException {
+        Files.createSymbolicLink(folder.resolve("node-" + id), Files.createTempDirectory(disk, "node"));
     }
 
     public abstract void startAll() throws IOException, InterruptedException;
@@ -145,6 +190,23 @@ public abstract class Nodes implements AutoCloseable {
         running.put(id, NodeProcess.start(placed, all, folder.resolve("node-" + id + ".out")));
     }
 
+    /// Starts all nodes in one [SharedJvm].
+    ///
+    /// @param java the command up to its main class
+    /// @param arguments returns the arguments that a node's `main` gets
+    final void launchShared(
+            List<String> java, String main, IntFunction<List<String>> arguments, Map<String, String> environment)
+            throws IOException {
+        var command = new ArrayList<>(java);
+        command.addAll(List.of(SharedJvm.class.getName(), main));
+        IntStream.rangeClosed(1, count).forEach(id -> command.add(String.join("\n", arguments.apply(id))));
+        launch(1, command, environment);
+    }
+
+    public final List<NodeProcess> processes() {
+        return List.copyOf(running.values());
+    }
+
     public final NodeProcess process(int id) {
         return Optional.ofNullable(running.get(id)).orElseThrow();
     }
@@ -160,6 +222,7 @@ public abstract class Nodes implements AutoCloseable {
     }
 
     /// Lets the compilers run only on an idle processor, so that those of one cluster do not slow another's turn.
+    /// That includes the compilers of this process, which runs the clients.
     public final void idleCompilers() throws IOException, InterruptedException {
         for (var thread : compilers().keySet()) {
             var command = List.of("chrt", "--idle", "--pid", "0", thread);
@@ -168,8 +231,8 @@ public abstract class Nodes implements AutoCloseable {
     }
 
     private Map<String, Long> compilers() {
-        var all = new TreeMap<String, Long>();
-        running.values().forEach(node -> all.putAll(ThreadUse.compilersOf(node)));
+        var all = new TreeMap<>(ThreadUse.compilersOf(Path.of("/proc/self")));
+        running.values().forEach(node -> all.putAll(ThreadUse.compilersOf(node.procFolder())));
         return all;
     }
 
@@ -197,7 +260,7 @@ public abstract class Nodes implements AutoCloseable {
     }
 
     private boolean mayHave(String topic) throws IOException {
-        try (var paths = Files.walk(folder)) {
+        try (var paths = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
             return paths.anyMatch(path -> String.valueOf(path.getFileName()).startsWith(topic + "-"));
         } catch (UncheckedIOException e) {
             return true; // A file was deleted during the scan.

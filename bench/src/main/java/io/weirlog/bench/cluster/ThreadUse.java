@@ -35,9 +35,8 @@ public final class ThreadUse {
 
     public static ThreadUse of(Nodes nodes) throws IOException {
         var now = new ThreadUse();
-        for (var id = 1; id <= nodes.count(); id++) {
-            try (var threads =
-                    Files.newDirectoryStream(nodes.process(id).procFolder().resolve("task"))) {
+        for (var process : nodes.processes()) {
+            try (var threads = Files.newDirectoryStream(process.procFolder().resolve("task"))) {
                 for (var thread : threads) {
                     now.count(thread);
                 }
@@ -66,9 +65,9 @@ public final class ThreadUse {
     }
 
     /// Returns the nanoseconds of each compiler's thread by its id. A process that has ended has none.
-    static Map<String, Long> compilersOf(NodeProcess node) {
+    static Map<String, Long> compilersOf(Path procFolder) {
         var nanos = new HashMap<String, Long>();
-        var tasks = node.procFolder().resolve("task");
+        var tasks = procFolder.resolve("task");
         for (var id : Objects.requireNonNullElse(tasks.toFile().list(), new String[0])) {
             try {
                 if (isCompiler(Files.readString(tasks.resolve(id, "comm")))) {

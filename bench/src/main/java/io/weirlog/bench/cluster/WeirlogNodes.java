@@ -2,6 +2,7 @@ package io.weirlog.bench.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class WeirlogNodes extends Nodes {
     private static final long READY_SECONDS_MAX = 300;
 
     private static final int PORTS_EACH = 5;
+    private static final String JAVA_OPTIONS = "WEIRLOG_JAVA_OPTS";
     private static final String CLIENT_HOST = "client.advertised.host";
     /// This JVM option selects another checkout's `deploy/target/weirlog` as the program to run.
     private static final Pattern OTHER_BUILD = Pattern.compile("-Dweirlog\\.build=(\\S+)");
@@ -79,7 +81,7 @@ public final class WeirlogNodes extends Nodes {
     /// @param javaOptions may name another build
     static NodeProcess command(List<String> arguments, String javaOptions, Path output) throws IOException {
         var command = new ArrayList<>(arguments);
-        command.addFirst(launcher().toString());
+        command.addFirst(launcher(javaOptions).toString());
         return NodeProcess.start(command, home(javaOptions), output);
     }
 
@@ -88,7 +90,7 @@ public final class WeirlogNodes extends Nodes {
         var command = new ArrayList<>(arguments);
         command.addFirst(launcher().toString());
         var environment = new TreeMap<>(home(""));
-        environment.put("WEIRLOG_JAVA_OPTS", javaOptions);
+        environment.put(JAVA_OPTIONS, javaOptions);
         return NodeProcess.start(command, environment, output);
     }
 
@@ -96,13 +98,23 @@ public final class WeirlogNodes extends Nodes {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 
+    /// Returns the launcher of the checkout whose build the options name, or else this run's.
+    private static Path launcher(String javaOptions) {
+        var own = Path.of(build(javaOptions), "../../../weirlog").normalize();
+        return Files.isRegularFile(own) ? own : launcher();
+    }
+
+    private static String build(String javaOptions) {
+        var other = OTHER_BUILD.matcher(javaOptions).results().map(option -> option.group(1));
+        return other.reduce(launcher().resolveSibling("deploy/target/weirlog").toString(), (_, last) -> last);
+    }
+
     /// Makes the launcher use this run's build or the one that the options name, even if it looks outdated. Training
     /// runs first, because in the background it would disturb the measurement.
     private static Map<String, String> home(String javaOptions) {
-        var other = OTHER_BUILD.matcher(javaOptions).results().map(option -> option.group(1));
         return Map.of(
                 "WEIRLOG_HOME",
-                other.reduce(launcher().resolveSibling("deploy/target/weirlog").toString(), (_, last) -> last),
+                build(javaOptions),
                 "WEIRLOG_TRAIN",
                 System.getenv().getOrDefault("WEIRLOG_TRAIN", "first"));
     }
@@ -121,12 +133,32 @@ public final class WeirlogNodes extends Nodes {
 
     @Override
     public void startAll() throws IOException, InterruptedException {
+        if (sharesJvm()) {
+            startShared();
+            return;
+        }
         for (int id = 1; id <= roles.size(); id++) {
             launch(id);
         }
         for (int id = 1; id <= roles.size(); id++) {
             awaitReady(id);
         }
+    }
+
+    /// The JVM has the options that the launcher gives a node, but no cache for fast starts.
+    private void startShared() throws IOException, InterruptedException {
+        var environment =
+                environment("-Xmx" + SHARED_HEAP + " " + System.getenv().getOrDefault(JAVA_OPTIONS, ""));
+        environment.remove("WEIRLOG_TRAIN");
+        var script = ". \"$0\"; weirlog_jvm_options server; java=$1; shift;"
+                + " exec \"$java\" $common_options $options $WEIRLOG_JAVA_OPTS \"$@\"";
+        var options = launcher(extras.javaOptions())
+                .resolveSibling(".mvn/jvm-options.sh")
+                .toString();
+        var classPath = environment.get("WEIRLOG_HOME") + "/lib/*:" + SharedJvm.copyTo(folder().resolve("classes"));
+        var java = List.of("sh", "-c", script, options, NodeProcess.JAVA, "-cp", classPath);
+        launchShared(java, "io.weirlog.cli.Main", this::arguments, environment);
+        process(1).awaitLines("ready ", count(), READY_SECONDS_MAX);
     }
 
     @Override
@@ -137,6 +169,18 @@ public final class WeirlogNodes extends Nodes {
 
     @Override
     public void launch(int id) throws IOException {
+        var command = new ArrayList<>(arguments(id));
+        command.addFirst(launcher(extras.javaOptions()).toString());
+        launch(id, command, environment(System.getenv().getOrDefault(JAVA_OPTIONS, "-Xmx1g")));
+    }
+
+    private Map<String, String> environment(String javaOptions) {
+        var environment = new TreeMap<>(home(extras.javaOptions()));
+        environment.put(JAVA_OPTIONS, String.join(" ", javaOptions, NodeProcess.LOCAL_JMX, extras.javaOptions()));
+        return environment;
+    }
+
+    private List<String> arguments(int id) {
         var all = new TreeMap<>(settings);
         all.put("node.id", Integer.toString(id));
         all.put("roles", roles.get(id - 1));
@@ -156,14 +200,11 @@ public final class WeirlogNodes extends Nodes {
         }
         all.put("controller.quorum", quorum());
         all.putAll(ownSettings(id));
-        var environment = new TreeMap<>(home(extras.javaOptions()));
-        var options = Optional.ofNullable(System.getenv("WEIRLOG_JAVA_OPTS")).orElse("-Xmx1g");
-        environment.put("WEIRLOG_JAVA_OPTS", String.join(" ", options, NodeProcess.LOCAL_JMX, extras.javaOptions()));
         // A deleted topic must free its memory and its disk for the next round, as it does at Kafka.
         all.putIfAbsent("trash.keep.ms", "0");
-        var command = new ArrayList<>(List.of(launcher().toString(), "server"));
-        all.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
-        launch(id, command, environment);
+        var arguments = new ArrayList<>(List.of("server"));
+        all.forEach((key, value) -> arguments.addAll(List.of("-c", key + "=" + value)));
+        return arguments;
     }
 
     private String quorum() {

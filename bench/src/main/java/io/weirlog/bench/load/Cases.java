@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,7 +35,9 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     /// measure.
     private static final int READINGS = 3;
 
-    private static final int FULL_BATCH_BYTES = 256 * 1024;
+    /// The writer beside a measured latency must load all contenders alike.
+    private static final int BULK_BATCH_BYTES = 256 * 1024;
+
     private static final int DEFAULT_BATCH_BYTES = 128 * 1024;
     private static final int WARM_UP_BATCH_BYTES = 16 * 1024;
     private static final int WARM_UP_RECORD_BYTES = 512;
@@ -56,6 +59,11 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     Cases withPartitions(int count) {
         return new Cases(figures, nodes, count, acks, compression, idempotent);
+    }
+
+    /// The client forms its batches by its own settings.
+    private Writing writing() {
+        return new Writing(acks, compression, Optional.empty(), idempotent);
     }
 
     Writing writing(Duration linger, int batchBytes) {
@@ -98,7 +106,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
         withTopic(contender, WARM_UP_RECORD_BYTES, workload -> {
             var records = records(WARM_UP_MEBIBYTES, WARM_UP_RECORD_BYTES);
             workload.produce(writing(DEFAULT_LINGER, WARM_UP_BATCH_BYTES), records);
-            workload.produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), records);
+            workload.produce(writing(), records);
             workload.consume(2 * records);
             workload.latency(writingAtOnce(), WARM_UP_RATE, Duration.ZERO, WARM_UP_STEP);
             if (transactions) {
@@ -107,14 +115,13 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
                     var _ = load.write(TRANSACTION_LEAD, WARM_UP_STEP.dividedBy(2));
                 });
             }
-            new Workload(contender, workload.topic(), WARM_UP_SMALL_RECORD_BYTES)
-                    .produce(writing(DEFAULT_LINGER, FULL_BATCH_BYTES), 4 * records);
+            new Workload(contender, workload.topic(), WARM_UP_SMALL_RECORD_BYTES).produce(writing(), 4 * records);
         });
     }
 
     /// Writes at full speed, and reports that before the topic is deleted.
     void produce(Contender contender, int recordBytes, int mebibytes, Written written) throws Exception {
-        var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
+        var writing = writing();
         withTopic(
                 contender,
                 recordBytes,
@@ -129,7 +136,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
     void throughput(String name, Contender contender, int recordBytes, int keys, int mebibytes) throws Exception {
         var records = records(mebibytes, recordBytes);
         withTopic(contender, recordBytes, keys, workload -> {
-            var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
+            var writing = writing();
             add(keysRow(keys) + "produce " + recordBytes + " B", name, workload.produce(writing, records));
             var read = workload.consume(records);
             for (var i = 1; i < READINGS; i++) {
@@ -174,7 +181,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
             }
             withTopic(contender, bytes, bulk -> {
                 var isOver = new AtomicBoolean();
-                var writing = writing(DEFAULT_LINGER, FULL_BATCH_BYTES);
+                var writing = writing(DEFAULT_LINGER, BULK_BATCH_BYTES);
                 var written = new FutureTask<>(() -> bulk.produceUntil(writing, bulkRate, isOver::get));
                 Thread.ofPlatform().daemon().start(written);
                 try {
@@ -269,7 +276,7 @@ record Cases(Figures figures, int nodes, int partitions, String acks, Compressio
 
     private void inTransactions(Contender contender, Workload workload, Consumer<TransactionLoad> use) {
         // Transactions require acks=all and idempotence.
-        var writing = new Writing("all", compression, DEFAULT_LINGER, FULL_BATCH_BYTES, true);
+        var writing = new Writing("all", compression, Optional.empty(), true);
         try (var writer = contender.transactionalWriter(workload.topic(), writing)) {
             var load = new TransactionLoad(contender.nodes(), workload, writer);
             load.writeToEach(partitions); // Connects, and looks up the leaders.

@@ -7,21 +7,20 @@ import static io.weirlog.bench.load.Contenders.KAFKA_PORT_FSYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA_PORT_RELEASE;
 import static io.weirlog.bench.load.Contenders.KAFKA_SYNC;
 import static io.weirlog.bench.load.Contenders.KAFKA_TLS;
+import static io.weirlog.bench.load.Contenders.KAFKA_TUNED;
 import static io.weirlog.bench.load.Contenders.PAGE_CACHE;
 import static io.weirlog.bench.load.Contenders.RELEASE;
 import static io.weirlog.bench.load.Contenders.TLS;
 import static io.weirlog.bench.load.Contenders.TLS_FSYNC;
+import static io.weirlog.bench.load.KafkaContender.settingsIn;
 
 import io.weirlog.bench.cluster.ClusterFolder;
 import io.weirlog.bench.cluster.KafkaNodes;
 import io.weirlog.bench.cluster.Nodes;
-import io.weirlog.bench.cluster.SlowDisk;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +29,8 @@ import java.util.Optional;
 
 /// Makes contenders from their names, and starts each kind of cluster when the first of them needs it.
 final class Clusters {
-    private static final List<String> NAMES =
-            List.of(FSYNC, PAGE_CACHE, TLS, TLS_FSYNC, KAFKA_PORT_FSYNC, KAFKA_PORT, KAFKA, KAFKA_SYNC, KAFKA_TLS);
+    private static final List<String> NAMES = List.of(
+            FSYNC, PAGE_CACHE, TLS, TLS_FSYNC, KAFKA_PORT_FSYNC, KAFKA_PORT, KAFKA, KAFKA_TUNED, KAFKA_SYNC, KAFKA_TLS);
 
     private final Path parent;
     private final int nodes;
@@ -39,7 +38,6 @@ final class Clusters {
     private final Setup setup;
     private final Map<Kind, WeirlogNodes> weirlog = new HashMap<>();
     private final Map<Kind, KafkaNodes> kafka = new HashMap<>();
-    private final List<SlowDisk> slowDisks = new ArrayList<>();
 
     /// @param tls whether the cluster needs certificates besides those of a bundle
     private record Kind(boolean tls, String options, boolean cachedQueues) {}
@@ -48,11 +46,20 @@ final class Clusters {
     ///
     /// @param logins whether the nodes have the bundle of `weirlog cluster init`, which includes TLS
     /// @param archive whether Weirlog's topics are archived; Kafka's never are
-    /// @param disks the number of each node's data directories
     /// @param release the program that the contender [Contenders#RELEASE] runs
-    /// @param slowSyncs whether [#delaySyncs] has an effect
-    record Setup(boolean tls, boolean logins, boolean archive, int disks, Optional<Path> release, boolean slowSyncs) {
-        static final Setup PLAIN = new Setup(false, false, false, 1, Optional.empty(), false);
+    /// @param preparation is applied to each cluster before its start
+    record Setup(boolean tls, boolean logins, boolean archive, Optional<Path> release, Preparation preparation) {
+        static final Setup PLAIN = new Setup(false, false, false, Optional.empty(), _ -> {});
+
+        Setup {
+            if (release.isPresent() && !Files.isDirectory(release.get().resolve("lib"))) {
+                throw new IllegalArgumentException("--release is " + release.get() + ", which has no folder lib");
+            }
+        }
+    }
+
+    interface Preparation {
+        void of(Nodes cluster) throws IOException, InterruptedException;
     }
 
     /// @param forQueues whether each durability class gets its own cluster, because all queues of a cluster share
@@ -67,13 +74,14 @@ final class Clusters {
     /// Returns a contender, which stops its cluster when it is closed.
     ///
     /// @param name the contender's name, optionally followed by JVM options, as in `weirlog fsync -XX:+UseZGC`, or
-    ///     by Kafka broker settings, as in `kafka -Dnum.io.threads=2`
+    ///     by Kafka broker settings, as in `kafka -Dnum.io.threads=2`. Those of `kafka tuned` are for its clients.
     Contender connect(String name) throws IOException, InterruptedException {
         var optionsAt = name.indexOf(" -");
         var options = optionsAt < 0 ? "" : name.substring(optionsAt + 1);
         var kind = optionsAt < 0 ? name : name.substring(0, optionsAt);
         var cachedQueues = forQueues && List.of(PAGE_CACHE, KAFKA_PORT).contains(kind);
         var plain = new Kind(setup.tls() && !setup.logins(), options, cachedQueues);
+        var withoutOptions = new Kind(plain.tls(), "", cachedQueues);
         var encrypted = new Kind(!setup.logins(), options, cachedQueues);
         return switch (kind) {
             case FSYNC -> new WeirlogContender(weirlog(plain), topics("fsync"));
@@ -85,7 +93,8 @@ final class Clusters {
             case KAFKA_PORT_RELEASE -> KafkaContender.withWeirlog(weirlog(released(plain)), topics("fsync"));
             case KAFKA_PORT -> KafkaContender.withWeirlog(weirlog(plain), topics("page-cache"));
             case KAFKA -> KafkaContender.withKafka(kafka(plain), Map.of());
-            case KAFKA_SYNC -> KafkaContender.withKafka(kafka(plain), Map.of("flush.messages", "1"));
+            case KAFKA_TUNED -> KafkaContender.tuned(kafka(withoutOptions), Map.of(), settingsIn(options));
+            case KAFKA_SYNC -> KafkaContender.tuned(kafka(plain), Map.of("flush.messages", "1"), Map.of());
             case KAFKA_TLS -> KafkaContender.withKafka(kafka(encrypted), Map.of());
             default -> throw new IllegalArgumentException("--only takes some of " + String.join(", ", NAMES));
         };
@@ -133,22 +142,12 @@ final class Clusters {
     }
 
     private void start(Nodes cluster, Path folder, Kind kind) throws IOException, InterruptedException {
-        cluster.useDirectories(setup.disks());
+        setup.preparation().of(cluster);
         if (setup.logins()) {
             var machine = List.of("127.0.0.1=rack");
             cluster.secureWith(ClusterFolder.init(folder.resolve("bundles"), machine, kind.options()));
         }
-        for (var id = 1; id <= nodes && setup.slowSyncs(); id++) {
-            slowDisks.add(new SlowDisk(cluster, id, ""));
-        }
         cluster.startAll();
-    }
-
-    /// Adds this time to each further sync of every node.
-    void delaySyncs(Duration delay) throws IOException {
-        for (var disk : slowDisks) {
-            disk.delaySyncs(delay);
-        }
     }
 
     private Path newFolder() throws IOException {

@@ -3,6 +3,7 @@ package io.weirlog.bench.load;
 import io.weirlog.bench.cluster.Nodes;
 import io.weirlog.record.Compression;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -11,9 +12,19 @@ interface Contender extends AutoCloseable {
     /// A producer's settings.
     ///
     /// @param acks `none`, `leader` or `all`
-    /// @param linger how long a record may wait for others
+    /// @param batching empty leaves the batches to the client's own settings
     /// @param idempotent whether each record is stored once, however often it is sent
-    record Writing(String acks, Compression compression, Duration linger, int batchBytes, boolean idempotent) {}
+    record Writing(String acks, Compression compression, Optional<Batching> batching, boolean idempotent) {
+        /// These are the defaults of both products' clients.
+        static final Writing DEFAULTS = new Writing("all", Compression.NONE, Optional.empty(), true);
+
+        Writing(String acks, Compression compression, Duration linger, int batchBytes, boolean idempotent) {
+            this(acks, compression, Optional.of(new Batching(linger, batchBytes)), idempotent);
+        }
+    }
+
+    /// @param linger how long a record may wait for others
+    record Batching(Duration linger, int bytes) {}
 
     /// Writes records of one topic.
     interface Writer extends AutoCloseable {

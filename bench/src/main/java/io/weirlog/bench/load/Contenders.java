@@ -21,7 +21,9 @@ import java.util.Set;
 /// Clusters that run at the same time and are measured in turns, so that temporary noise affects all of them.
 final class Contenders implements AutoCloseable {
     static final String KAFKA = "kafka";
-    /// This contender's topics have `flush.messages=1`, so it syncs before it acknowledges.
+    /// This contender's clients have large batches and socket buffers.
+    static final String KAFKA_TUNED = "kafka tuned";
+    /// This contender is tuned too. Its topics have `flush.messages=1`, so it syncs before it acknowledges.
     static final String KAFKA_SYNC = "kafka sync";
 
     static final String KAFKA_TLS = "kafka tls";
@@ -118,7 +120,9 @@ final class Contenders implements AutoCloseable {
     }
 
     void delaySyncs(Duration delay) throws IOException {
-        shared.delaySyncs(delay);
+        for (var contender : running.values()) {
+            contender.nodes().delaySyncs(delay);
+        }
     }
 
     Contender get(String name) {

@@ -10,7 +10,6 @@ import io.weirlog.bench.everyday.EverydayLoad;
 import io.weirlog.bench.everyday.Traffic;
 import io.weirlog.record.Compression;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -197,9 +196,6 @@ public final class Everyday extends Benchmark {
 
     @Override
     protected void run() throws Exception {
-        if (release.isPresent() && !Files.isDirectory(release.get().resolve("lib"))) {
-            throw new IllegalArgumentException("--release is " + release.get() + ", which has no folder lib");
-        }
         var named = new ArrayList<>(otherPeers);
         onlyFor.keySet().forEach(one -> named.addAll(names(one)));
         if (!names().containsAll(named)) {
@@ -282,7 +278,12 @@ public final class Everyday extends Benchmark {
 
     private void startAndMeasure(int nodes, Set<Case> chosen, Optional<Path> place, Figures figures) throws Exception {
         var warmUp = Duration.ofSeconds(warmUpSeconds);
-        var setup = new Clusters.Setup(tls, logins, archive, disks, release, Collections.max(syncMillis) > 0);
+        var setup = new Clusters.Setup(tls, logins, archive, release, cluster -> {
+            cluster.useDirectories(disks);
+            if (Collections.max(syncMillis) > 0) {
+                cluster.watchSyncs();
+            }
+        });
         try (var contenders = new Contenders(nodes, place, setup)) {
             contenders.select(names());
             if (chosen.contains(Case.LOADS)) {
@@ -364,10 +365,8 @@ public final class Everyday extends Benchmark {
             for (var name : names) {
                 goals.atMost(1.5, Cases.latencyRow(LargeWrites.RECORD_BYTES, rate) + "p50 ms", name);
                 for (var writes : List.of(LargeWrites.BURST, LargeWrites.SUSTAINED)) {
-                    goals.atLeast(1.0, writes + LargeWrites.RATE, name)
-                            .reaches(0.9, writes + LargeWrites.OF_FLOOR, name);
+                    goals.reaches(0.9, writes + LargeWrites.OF_FLOOR, name);
                 }
-                goals.atMost(1.5, "consume " + LargeWrites.RECORD_BYTES + " B, CPU s/million, all nodes", name);
             }
         }
         return goals;

@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -86,6 +87,16 @@ final class KafkaContender implements Contender {
 
     static KafkaContender withKafka(KafkaNodes nodes, Map<String, String> topicConfigs) {
         return new KafkaContender(nodes, nodes.kafkaClientConfig(), topicConfigs);
+    }
+
+    /// The clients get batches of 1,000 KiB, and the kernel sizes their socket buffers.
+    ///
+    /// @param more further settings of the clients
+    static KafkaContender tuned(KafkaNodes nodes, Map<String, String> topicConfigs, Map<String, String> more) {
+        var config = new TreeMap<>(nodes.kafkaClientConfig());
+        config.putAll(Map.of("batch.size", 1_000 << 10, "send.buffer.bytes", -1, "receive.buffer.bytes", -1));
+        config.putAll(more);
+        return new KafkaContender(nodes, config, topicConfigs);
     }
 
     /// Connects Kafka's clients to running Weirlog nodes. Closing the contender stops the nodes.
@@ -159,12 +170,10 @@ final class KafkaContender implements Contender {
                 "enable.idempotence",
                 writing.idempotent(),
                 "compression.type",
-                writing.compression().name().toLowerCase(Locale.ROOT),
-                "linger.ms",
-                writing.linger().toMillis(),
-                "batch.size",
-                writing.batchBytes()));
+                writing.compression().name().toLowerCase(Locale.ROOT)));
         all.putAll(config);
+        writing.batching()
+                .ifPresent(own -> all.putAll(Map.of("linger.ms", own.linger().toMillis(), "batch.size", own.bytes())));
         all.putAll(more);
         return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -255,7 +264,8 @@ final class KafkaContender implements Contender {
 
             @Override
             public void close() {
-                consumer.close();
+                // The consumer would otherwise wait half a second for its last fetch.
+                consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
         };
     }

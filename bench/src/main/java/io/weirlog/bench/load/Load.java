@@ -34,7 +34,7 @@ public final class Load extends Benchmark {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "weirlog fsync,weirlog page-cache,kafka",
+            defaultValue = "weirlog fsync,weirlog page-cache,kafka tuned,kafka",
             description = "Default: ${DEFAULT-VALUE}.",
             paramLabel = "CONTENDER")
     private List<String> only = List.of();

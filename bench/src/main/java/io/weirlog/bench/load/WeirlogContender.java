@@ -92,13 +92,12 @@ final class WeirlogContender implements Contender {
     }
 
     private static ProducerOptions options(Writing writing) {
-        return ProducerOptions.builder()
+        var options = ProducerOptions.builder()
                 .acks(Acks.valueOf(writing.acks().toUpperCase(Locale.ROOT)))
                 .compression(writing.compression())
-                .linger(writing.linger())
-                .batchBytes(writing.batchBytes())
-                .idempotent(writing.idempotent())
-                .build();
+                .idempotent(writing.idempotent());
+        writing.batching().ifPresent(own -> options.linger(own.linger()).batchBytes(own.bytes()));
+        return options.build();
     }
 
     @Override

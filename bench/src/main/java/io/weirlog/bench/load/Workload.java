@@ -51,6 +51,10 @@ final class Workload {
         return topic;
     }
 
+    byte[] key(long index) {
+        return keys[(int) (index % keys.length)];
+    }
+
     byte[] value(long index) {
         return values[(int) (index % VALUES)];
     }
@@ -79,11 +83,11 @@ final class Workload {
         }
     }
 
-    private void send(Contender.Writer writer, long index, Outcome outcome) {
+    void send(Contender.Writer writer, long index, Outcome outcome) {
         if (keys.length == 0) {
             writer.send(value(index), outcome);
         } else {
-            writer.send(keys[(int) (index % keys.length)], value(index), outcome);
+            writer.send(key(index), value(index), outcome);
         }
     }
 
@@ -117,8 +121,7 @@ final class Workload {
     }
 
     /// Reads from the beginning as many records as were written. The time includes the first poll, because
-    /// Kafka's consumer has fetched up to 50 MiB from each broker when that returns. Closing is left out: it takes
-    /// Kafka's consumer half a second.
+    /// Kafka's consumer has fetched up to 50 MiB from each broker when that returns. Closing is left out.
     Measured consume(long records) {
         try (var reader = contender.reader(topic)) {
             var watch = new Measured.Watch(contender.nodes());
@@ -127,7 +130,7 @@ final class Workload {
         }
     }
 
-    private static long read(Contender.Reader reader, long recordsMin) {
+    static long read(Contender.Reader reader, long recordsMin) {
         var read = new long[1];
         while (read[0] < recordsMin) {
             var before = read[0];

@@ -44,6 +44,22 @@ class LoadTest {
         assertEquals(0, exitCode);
     }
 
+    /// This build stands in for the release, whose client gets a class loader of its own.
+    @Test
+    @Tag("long")
+    void theComparisonCountsTheSyncsOfARelease() {
+        var comparison = new Comparison();
+        var options = "--release=../deploy/target/weirlog --only=release --rounds=1 --warm-up-seconds=0 --seconds=0.1";
+        assertEquals(0, comparison.execute(options.split(" ")));
+        for (var row : List.of(
+                ComparedLoad.WRITE.row(NodeCosts.SYNCS),
+                ComparedLoad.READ.row(NodeCosts.RATE),
+                ComparedLoad.RECEIPT_100.row(ComparedTurns.MEDIAN),
+                ComparedLoad.PRODUCERS.row(NodeCosts.CPU))) {
+            assertTrue(comparison.measured().median(row, Contenders.RELEASE).orElse(0) > 0, row);
+        }
+    }
+
     /// The benchmark itself fails unless the copies are complete, and a checkpoint is made.
     @Test
     @Tag("long")
