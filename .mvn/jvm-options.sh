@@ -107,7 +107,7 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     # The JVM sizes the heap by the machine or container. On a small one it would choose the serial collector, whose old
     # generation is smaller than the state that a node admits.
     server | dev | quickstart) options=$weirlog_lasting && weirlog_memory_options -XX:+UseG1GC '' && weirlog_small_initial_heap ;;
-    produce | consume | migrate) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
+    produce | consume | migrate | bench) options='' && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     # A mirror runs for months. Without heap it must end, so that its supervisor starts it again.
     mirror) options="$weirlog_lasting -XX:+ExitOnOutOfMemoryError" && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     *) options=-XX:TieredStopAtLevel=1 && weirlog_memory_options -XX:+UseSerialGC -Xmx128m ;;

@@ -22,6 +22,8 @@ class ReleasedUsageTest {
 
     private static final String RETIRED = "the key is accepted and ignored, because its safer value always applies";
 
+    private static final String LINGER = "--linger: 1 values, default PT0.005S";
+
     /// The beginnings of the release's lines that are gone on purpose, each with its reason.
     private static final Map<String, String> GONE = Map.of(
             "auth.topic.configs.strict", RETIRED,
@@ -37,6 +39,8 @@ class ReleasedUsageTest {
     void whatCouldBeWrittenMeansTheSame() {
         var missing = new TreeSet<>(released("usage.txt"));
         missing.removeAll(Usage.lines());
+        // Without the option, the wait follows the load.
+        assertTrue(missing.removeIf(line -> line.endsWith(LINGER)), LINGER + " is back");
         GONE.keySet().forEach(gone -> assertTrue(missing.removeIf(line -> line.startsWith(gone)), gone + " is back"));
         assertEquals(Set.of(), missing);
     }

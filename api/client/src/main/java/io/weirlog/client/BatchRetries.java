@@ -83,7 +83,8 @@ final class BatchRetries {
                 || reason == ErrorReason.ERROR_REASON_INVALID_TIMESTAMP;
     }
 
-    private List<ProducerBatch> halves(ProducerBatch batch) {
+    /// Replaces a batch with two, which the caller must send.
+    List<ProducerBatch> halves(ProducerBatch batch) {
         var halves = batch.halves();
         accumulator.replaced(batch, halves);
         return halves;
@@ -107,6 +108,7 @@ final class BatchRetries {
 
     /// Handles an attempt that may or may not have reached the log.
     void onUnknown(PartitionLane lane, ProducerBatch batch, Problem problem) {
+        accumulator.batchSize().attemptEnded(0, batch.sentNanos(), System.nanoTime());
         completions.end(lane.window().unknown(batch), problem);
         if (!batch.isCompleted()) {
             pause(lane, batch, RetryPolicy.DEFAULT.unknown(problem, batch.attempts(), random()), problem);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Holds one partition's batches. This object's lock guards the unsent ones, which application threads share with the
@@ -153,6 +154,11 @@ final class PartitionLane {
         batchBytesMax = Math.min(batchBytesMax, bytes);
     }
 
+    /// Returns whether a batch was filled under a much higher size limit than applies now.
+    synchronized boolean isOversized(ProducerBatch batch, int producerBytesMax) {
+        return batch.recordCount() > 1 && batch.encodedBytes() > Math.min(producerBytesMax, batchBytesMax) * 3L / 2;
+    }
+
     /// Puts already encoded batches at the head of the queue.
     synchronized void putFirst(List<ProducerBatch> batches) {
         for (var i = batches.size() - 1; i >= 0; i--) {
@@ -172,11 +178,10 @@ final class PartitionLane {
         lastBatchBytes = Math.max(INITIAL_BYTES_MIN, batch.estimatedBytes() + batch.estimatedBytes() / 16);
     }
 
-    /// Removes the oldest batch if it is ready: shut and encoded, past its linger time, or open while `hurry` is set.
-    /// The caller must encode it if necessary.
-    synchronized Optional<ProducerBatch> takeSendable(long nowNanos, boolean hurry) {
+    /// Removes the oldest batch, unless another thread is encoding it. The caller must encode it if necessary.
+    synchronized Optional<ProducerBatch> takeSendable() {
         var head = waiting.peekFirst();
-        if (head == null || (head.isOpen() ? !hurry && lingersNanos(head, nowNanos) > 0 : !head.isEncoded())) {
+        if (head == null || !(head.isOpen() || head.isEncoded())) {
             return Optional.empty();
         }
         if (head.isOpen()) {
@@ -185,17 +190,15 @@ final class PartitionLane {
         return Optional.of(waiting.removeFirst());
     }
 
-    /// Returns the time until [#takeSendable] has a batch, or empty if another thread must first add or encode one.
-    synchronized OptionalLong sendableInNanos(long nowNanos, boolean hurry) {
+    /// Returns the time until the oldest batch is due, or empty if another thread must first add or encode one.
+    ///
+    /// @param lingersNanos how much longer an open batch waits
+    synchronized OptionalLong sendableInNanos(ToLongFunction<ProducerBatch> lingersNanos) {
         var head = waiting.peekFirst();
         if (head == null || !(head.isOpen() || head.isEncoded())) {
             return OptionalLong.empty();
         }
-        return OptionalLong.of(head.isOpen() && !hurry ? Math.max(0, lingersNanos(head, nowNanos)) : 0);
-    }
-
-    private long lingersNanos(ProducerBatch batch, long nowNanos) {
-        return batch.createdNanos() + options.linger().toNanos() - nowNanos;
+        return OptionalLong.of(head.isOpen() ? Math.max(0, lingersNanos.applyAsLong(head)) : 0);
     }
 
     /// Removes the unsent batches that are past the delivery timeout.

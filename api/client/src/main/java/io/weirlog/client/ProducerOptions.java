@@ -36,8 +36,15 @@ public final class ProducerOptions {
     }
 
     /// How long a record may wait for others to fill its batch; default 5 ms.
+    ///
+    /// Unless you set it, the wait follows the load. A lone record leaves at once, and so does one that the program
+    /// waits for while nothing is in flight. Under heavy load, a batch grows for up to 50 ms behind one in flight.
     public Duration linger() {
         return settings.linger;
+    }
+
+    boolean hasFixedLinger() {
+        return settings.fixedLinger;
     }
 
     /// How long records without a partition stay with one, unless they fill [#batchBytes] sooner. After this time they
@@ -46,9 +53,15 @@ public final class ProducerOptions {
         return settings.stickyTime;
     }
 
-    /// The size at which a batch is full, before compression; a larger record gets a batch of its own. Default 128 KiB.
+    /// The size at which a batch is full, before compression; a larger record gets a batch of its own.
+    ///
+    /// The default is 1,000,000. It goes down to 128 KiB on a slow link, and with a small heap or buffer.
     public int batchBytes() {
         return settings.batchBytes;
+    }
+
+    boolean hasFixedBatchBytes() {
+        return settings.fixedBatchBytes;
     }
 
     /// Returns the limit on the bytes of pending records. The default is 32 MiB. Their batches may use 25% more memory.
@@ -115,8 +128,10 @@ public final class ProducerOptions {
         private Acks acks = Acks.ALL;
         private Compression compression = Compression.NONE;
         private Duration linger = Duration.ofMillis(5);
+        private boolean fixedLinger;
         private Duration stickyTime = Duration.ofMillis(10);
-        private int batchBytes = 128 * 1024;
+        private int batchBytes = 1_000_000;
+        private boolean fixedBatchBytes;
         private long bufferBytes = 32 * 1024 * 1024;
         private Duration maxBlock = Duration.ofSeconds(30);
         private Duration deliveryTimeout = Duration.ofMinutes(2);
@@ -134,8 +149,10 @@ public final class ProducerOptions {
             copy.acks = acks;
             copy.compression = compression;
             copy.linger = linger;
+            copy.fixedLinger = fixedLinger;
             copy.stickyTime = stickyTime;
             copy.batchBytes = batchBytes;
+            copy.fixedBatchBytes = fixedBatchBytes;
             copy.bufferBytes = bufferBytes;
             copy.maxBlock = maxBlock;
             copy.deliveryTimeout = deliveryTimeout;
@@ -160,6 +177,7 @@ public final class ProducerOptions {
 
         public Builder linger(Duration linger) {
             this.linger = Checks.notNegative("linger", linger);
+            this.fixedLinger = true;
             return this;
         }
 
@@ -170,6 +188,7 @@ public final class ProducerOptions {
 
         public Builder batchBytes(int bytes) {
             this.batchBytes = (int) Checks.atLeast("batchBytes", bytes, BATCH_BYTES_MIN);
+            this.fixedBatchBytes = true;
             return this;
         }
 

@@ -16,30 +16,25 @@ import org.jspecify.annotations.Nullable;
 /// Holds the pending records: the lanes of all partitions and their shared memory. Thread-safe, because application
 /// threads add records while the sender takes them.
 final class RecordAccumulator {
-    /// A batch size that every broker accepts, used until a broker reports its limit.
-    private static final int UNTOLD_BYTES_MAX = 1024 * 1024;
     /// New batches may together preallocate the buffer memory divided by this number.
     private static final int AHEAD_PART = 4;
 
     private final ProducerOptions options;
     private final BufferMemory memory;
     private final BatchArrays arrays;
+    private final BatchSize batchSize;
     private final ConcurrentMap<String, TopicLanes> topics = new ConcurrentHashMap<>();
     private final AtomicInteger laneCount = new AtomicInteger();
     /// Lanes that have become active since the sender last looked; each is in here at most once.
     private final Queue<PartitionLane> activated = new ConcurrentLinkedQueue<>();
     private final Set<ProducerBatch> incomplete = ConcurrentHashMap.newKeySet();
-    private volatile int batchBytesMax;
-    /// The lowest limit that a broker has reported. Only the sender thread accesses it.
-    private int toldBytesMax = Integer.MAX_VALUE;
-
     private volatile boolean ended;
 
     RecordAccumulator(ProducerOptions options) {
         this.options = options;
         this.memory = new BufferMemory(options.bufferBytes());
         this.arrays = new BatchArrays(memory);
-        this.batchBytesMax = Math.min(options.batchBytes(), UNTOLD_BYTES_MAX);
+        this.batchSize = new BatchSize(options, Runtime.getRuntime().maxMemory(), System.nanoTime());
     }
 
     BufferMemory memory() {
@@ -48,6 +43,10 @@ final class RecordAccumulator {
 
     BatchArrays arrays() {
         return arrays;
+    }
+
+    BatchSize batchSize() {
+        return batchSize;
     }
 
     /// The result of adding a record.
@@ -69,6 +68,7 @@ final class RecordAccumulator {
         if (lanes == null) {
             lanes = begin(topic);
         }
+        var batchBytesMax = batchSize.bytes();
         if (partition.isPresent()) {
             var lane = lanes.lane(topic.ref(partition.getAsInt()));
             return taken(
@@ -166,12 +166,6 @@ final class RecordAccumulator {
         synchronized (incomplete) {
             return List.copyOf(incomplete);
         }
-    }
-
-    /// Lowers the batch size to the limit that a broker has reported.
-    void limitBatchBytes(int bytesMax) {
-        toldBytesMax = Math.min(toldBytesMax, bytesMax);
-        batchBytesMax = Math.min(options.batchBytes(), toldBytesMax);
     }
 
     /// Rejects new batches and empties the array pool. Returns all lanes, whose waiting batches the caller must fail.

@@ -49,8 +49,8 @@ sealed interface SendWindow<B> permits AbstractSendWindow {
     /// Reports that the batch was not appended and will not be retried. It may be in flight or awaiting a retry.
     List<Ended<B>> rejected(B batch);
 
-    /// Returns whether a refused batch may be passed to [#split]: no copy can be in or reach the log, and it has not
-    /// expired.
+    /// Returns whether a refused batch may be passed to [#split]: its parts can neither repeat nor reorder records, and
+    /// it has not expired.
     boolean maySplit(B batch);
 
     /// Replaces a batch that was not appended with its `parts`.

@@ -42,6 +42,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
     private final IdentitySource identities;
     private final Completions completions;
     private final BatchRetries retries;
+    private final Linger linger;
     private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
     private final Set<PartitionLane> active = new LinkedHashSet<>();
     private final Thread thread;
@@ -66,6 +67,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         this.completions = new Completions(options, accumulator, connections.counters());
         this.routes = new ProduceRoutes(options, metadata, connections, this, this::post);
         this.retries = new BatchRetries(options, accumulator, metadata, refresh, routes, completions);
+        this.linger = new Linger(options, accumulator.memory(), System.nanoTime());
         this.identities = options.transactionalId().isEmpty()
                 ? new ProducerIdentities(
                         new UnaryCalls(connections), this::post, completions::attemptFailed, this::failUnidentified)
@@ -183,6 +185,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
             event.run();
         }
         followMove();
+        // This comes before the new lanes, so that the awaited record is among them.
+        linger.beginTurn(System.nanoTime(), own.takeAwaited(routes::isQuiet));
         for (var lane = accumulator.pollActivated(); lane != null; lane = accumulator.pollActivated()) {
             active.add(lane);
         }
@@ -245,7 +249,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
             if (route.isEmpty()) {
                 return CHECK_NANOS;
             }
-            var batch = again.isPresent() ? again : lane.takeSendable(nowNanos, isHurried());
+            var batch = again.isPresent() ? again : lane.takeSendable();
             if (batch.isEmpty()) {
                 return CHECK_NANOS;
             }
@@ -272,9 +276,14 @@ final class Sender implements Runnable, ProduceStream.Listener {
     }
 
     private long newInNanos(PartitionLane lane, long nowNanos) {
-        return lane.window().mayTakeNew()
-                ? lane.sendableInNanos(nowNanos, isHurried()).orElse(CHECK_NANOS)
-                : CHECK_NANOS;
+        if (!lane.window().mayTakeNew()) {
+            return CHECK_NANOS;
+        }
+        var isBehind = lane.window().anyInFlight();
+        return lane.sendableInNanos(open -> hurry
+                        ? 0
+                        : linger.remainingNanos(open.createdNanos(), open.estimatedBytes(), isBehind, nowNanos))
+                .orElse(CHECK_NANOS);
     }
 
     /// Sends a batch. One that is too large is split or failed, and one that cannot be encoded is failed.
@@ -302,11 +311,15 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
         if (inWindow) {
             lane.window().resent(batch);
+        } else if (lane.isOversized(batch, accumulator.batchSize().bytes())) {
+            lane.putFirst(retries.halves(batch));
+            return;
         } else {
             lane.window().sent(batch);
         }
         batch.stamp(lane.window().numbers(batch));
         routes.send(lane, batch, route, nowNanos);
+        linger.sent(nowNanos);
     }
 
     /// Gives the lane a new producer identity. Returns false if none is available.
@@ -332,15 +345,11 @@ final class Sender implements Runnable, ProduceStream.Listener {
         }
     }
 
-    private boolean isHurried() {
-        return hurry || accumulator.memory().isShort();
-    }
-
     @Override
     public void opened(ProduceStream stream, ProduceInitialized initialized) {
         routes.opened(stream, initialized);
         completions.connected();
-        accumulator.limitBatchBytes(stream.batchBytesMax());
+        accumulator.batchSize().told(stream.batchBytesMax());
         if (identities.meet(initialized.getClusterId())) {
             accumulator.lanes().forEach(lane -> lane.window().renounce());
         }
@@ -352,6 +361,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         if (found.isPresent()) {
             var batch = found.get();
             var lane = accumulator.lane(batch.partition());
+            accumulator.batchSize().attemptEnded(batch.encodedBytes(), batch.sentNanos(), System.nanoTime());
             if (result.hasLeader()) {
                 metadata.leader(batch.partition(), batch.topicId(), result.getLeader());
             }

@@ -21,27 +21,31 @@ class SenderFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T join() {
-        checkThread();
+        beforeWait();
         return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        checkThread();
+        beforeWait();
         return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        checkThread();
+        beforeWait();
         return super.get(timeout, unit);
     }
 
-    private void checkThread() {
-        if (!isDone() && thread.isCurrent()) {
+    private void beforeWait() {
+        if (isDone()) {
+            return;
+        }
+        if (thread.isCurrent()) {
             throw new IllegalStateException(
                     "this callback runs on the thread that completes this future, so waiting here would deadlock:"
                             + " compose the futures, or use thenApplyAsync and the like");
         }
+        thread.awaited();
     }
 }

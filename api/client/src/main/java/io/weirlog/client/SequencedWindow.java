@@ -96,11 +96,11 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
 
     @Override
     public boolean maySplit(B batch) {
-        var entry = find(batch);
-        return !entry.uncertain && !entry.expired;
+        return !find(batch).expired;
     }
 
-    /// The parts take over the batch's sequence range, so later batches keep their sequences.
+    /// The parts take over the batch's sequence range, so later batches keep their sequences. If a copy of the whole
+    /// batch is or gets in the log, the leader appends no part, and their outcome stays unknown.
     @Override
     public void split(B batch, List<B> parts) {
         var whole = find(batch);
@@ -110,6 +110,7 @@ final class SequencedWindow<B> extends AbstractSendWindow<B, SequencedWindow.Ent
         for (var i = 0; i < parts.size(); i++) {
             var entry = new Entry<>(parts.get(i), recordCount.applyAsInt(parts.get(i)));
             entry.inFlight = false;
+            entry.uncertain = whole.uncertain;
             entry.stranded = whole.stranded;
             entry.sequence = sequence;
             sequence = entry.nextSequence();

@@ -95,6 +95,23 @@ class ProducerGuardsTest extends FailingBroker {
         }
     }
 
+    @Test
+    void aBatchThatIsTooLargeIsSplitAlsoAfterItsAnswerWasLost() {
+        broker.check(records -> records.size() > 1
+                ? Optional.of(Problems.problem(
+                        Status.Code.INVALID_ARGUMENT, ErrorReason.ERROR_REASON_BATCH_TOO_LARGE, "too large"))
+                : Optional.empty());
+        broker.react(new Reaction.Break());
+        var values = List.of("a", "b", "c");
+        try (var producer = client.producer(
+                ProducerOptions.builder().linger(Duration.ofMinutes(1)).build())) {
+            for (var value : values) {
+                var unused = producer.send("t", value);
+            }
+        }
+        assertEquals(values, broker.values("t", 0));
+    }
+
     /// As where the topic's `max.message.bytes` is less than the producer's `batchBytes`.
     @Test
     void batchesAreMadeAsSmallAsTheirTopicTakesThem() {

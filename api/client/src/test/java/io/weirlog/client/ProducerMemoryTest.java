@@ -113,7 +113,7 @@ class ProducerMemoryTest {
         assertThrows(
                 OutOfMemoryError.class,
                 () -> lane.offer(topic, record, BATCH_BYTES / 2, IGNORED, BATCH_BYTES, NewBatch.LIKE_LAST));
-        assertEquals(began, lane.takeSendable(0, true).stream().toList());
+        assertEquals(began, lane.takeSendable().stream().toList());
     }
 
     @Test
@@ -169,7 +169,7 @@ class ProducerMemoryTest {
     private List<ProducerBatch> sendAll() {
         var sent = new ArrayList<ProducerBatch>();
         for (var lane : accumulator.lanes()) {
-            for (var batch = lane.takeSendable(0, true); batch.isPresent(); batch = lane.takeSendable(0, true)) {
+            for (var batch = lane.takeSendable(); batch.isPresent(); batch = lane.takeSendable()) {
                 if (!batch.get().isEncoded()) {
                     batch.get().encode();
                 }

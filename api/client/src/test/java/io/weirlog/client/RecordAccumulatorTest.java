@@ -100,7 +100,7 @@ class RecordAccumulatorTest {
     private int sendAlone(TopicMetadata topic) {
         add(topic);
         return accumulator.lanes().stream()
-                .flatMap(lane -> lane.takeSendable(System.nanoTime(), true).stream())
+                .flatMap(lane -> lane.takeSendable().stream())
                 .findFirst()
                 .orElseThrow()
                 .partition()

@@ -199,12 +199,18 @@ class SequencedWindowTest {
     }
 
     @Test
-    void whatMayBeInTheLogIsNotSplit() {
+    void thePartsOfABatchThatMayBeInTheLogAreNeverNumberedAnew() {
         begin();
-        window.sent("aa");
-        window.unknown("aa");
-        window.resent("aa");
-        assertFalse(window.maySplit("aa"));
+        window.sent("ab");
+        window.unknown("ab");
+        window.resent("ab");
+        assertTrue(window.maySplit("ab"));
+        window.split("ab", List.of("a", "b"));
+        window.resent("a");
+        window.outOfSequence("a");
+        assertEquals(
+                List.of(new Ended<>("a", Fate.UNKNOWN), new Ended<>("b", Fate.UNKNOWN)),
+                window.begin(new ProducerIdentity(7, (short) 9)));
     }
 
     /// A leader remembers no more batches than the window has room for.
@@ -277,6 +283,19 @@ class SequencedWindowTest {
 
         private static int records(int batch) {
             return batch % GAP == 0 ? 1 + batch / GAP % 3 : 1;
+        }
+
+        /// Returns the batch's records, each named as the part that would hold it alone.
+        private static List<Integer> singles(int batch) {
+            return records(batch) == 1
+                    ? List.of(batch)
+                    : IntStream.rangeClosed(batch + 1, batch + records(batch))
+                            .boxed()
+                            .toList();
+        }
+
+        private static List<Integer> singles(Set<Integer> batches) {
+            return batches.stream().flatMap(batch -> singles(batch).stream()).toList();
         }
 
         void run() {
@@ -354,9 +373,7 @@ class SequencedWindowTest {
                 case 2 -> end(window.rejected(batch));
                 case 4 -> {
                     if (records(batch) > 1 && window.maySplit(batch)) {
-                        var ones = IntStream.rangeClosed(batch + 1, batch + records(batch))
-                                .boxed()
-                                .toList();
+                        var ones = singles(batch);
                         window.split(batch, ones);
                         parts += ones.size() - 1;
                         count("split");
@@ -403,8 +420,10 @@ class SequencedWindowTest {
             Collections.sort(sorted);
             assertEquals(sorted, leader.log, name);
             assertEquals(leader.log.size(), new HashSet<>(leader.log).size(), name + ": twice in the log");
-            assertTrue(leader.log.containsAll(acknowledged), name + ": acknowledged, but not there");
-            assertTrue(Collections.disjoint(leader.log, notAppended), name + ": told as not appended, but it was");
+            assertTrue(leader.log.containsAll(singles(acknowledged)), name + ": acknowledged, but not there");
+            assertTrue(
+                    Collections.disjoint(leader.log, singles(notAppended)),
+                    name + ": told as not appended, but it was");
             assertEquals(
                     BATCHES + parts,
                     acknowledged.size() + notAppended.size() + unknown.size(),
@@ -422,15 +441,19 @@ class SequencedWindowTest {
         }
 
         final List<Integer> log = new ArrayList<>();
-        private final Map<ProducerNumbers, Integer> known = new HashMap<>();
+        private final Map<ProducerNumbers, Simulation.Copy> known = new HashMap<>();
         private Optional<ProducerIdentity> producer = Optional.empty();
         private int next;
 
         SequenceVerdict append(Simulation.Copy copy) {
             var numbers = copy.numbers();
-            if (known.containsKey(numbers)) {
-                assertEquals(copy.batch(), known.get(numbers), "a number stands for two batches");
-                return SequenceVerdict.REPEATED;
+            var before = known.get(numbers);
+            if (before != null) {
+                assertEquals(
+                        Simulation.singles(before.batch()).get(0),
+                        Simulation.singles(copy.batch()).get(0),
+                        "a number stands for two records");
+                return before.equals(copy) ? SequenceVerdict.REPEATED : SequenceVerdict.OUT_OF_SEQUENCE;
             }
             if (producer.isPresent()
                     && numbers.producer().epoch() < producer.get().epoch()) {
@@ -442,8 +465,8 @@ class SequencedWindowTest {
             }
             producer = Optional.of(numbers.producer());
             next = expected + copy.records();
-            known.put(numbers, copy.batch());
-            log.add(copy.batch());
+            known.put(numbers, copy);
+            log.addAll(Simulation.singles(copy.batch()));
             return SequenceVerdict.APPENDED;
         }
 

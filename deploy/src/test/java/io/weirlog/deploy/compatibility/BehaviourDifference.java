@@ -63,6 +63,10 @@ record BehaviourDifference(Cause cause, String reason, List<Change> changes) {
                     new Change("python: slices", "100 handlings, next start at 99", "110 handlings, next start at 99")),
             of(
                     Cause.CLIENT,
+                    "batches grow under load",
+                    new Change("java: default of producer batchBytes", "131072", "1000000")),
+            of(
+                    Cause.CLIENT,
                     "baggage can hold personal data, so Node stores it only on request",
                     new Change("node-sources: default of cluster traceBaggage", "true", "off")));
 

@@ -4,6 +4,7 @@ import io.weirlog.client.Acks;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.record.Compression;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options that configure a producer.
@@ -23,8 +24,8 @@ public final class ProducerFlags {
     @Option(
             names = "--linger",
             paramLabel = "DURATION",
-            description = "How long a record may wait for its batch to fill; default 5ms.")
-    private Duration linger = Duration.ofMillis(5);
+            description = "How long a record may wait for its batch to fill; by default this follows the load.")
+    private @Nullable Duration linger;
 
     @Option(
             names = "--delivery-timeout",
@@ -42,10 +43,12 @@ public final class ProducerFlags {
     private boolean idempotent = true;
 
     public ProducerOptions options() {
-        return ProducerOptions.builder()
-                .acks(acks)
+        var options = ProducerOptions.builder();
+        if (linger != null) {
+            options.linger(linger);
+        }
+        return options.acks(acks)
                 .compression(compression)
-                .linger(linger)
                 .deliveryTimeout(deliveryTimeout)
                 .idempotent(idempotent)
                 .build();
