@@ -88,6 +88,9 @@ final class RecordAccumulator {
             }
             var newBatch = isFull ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;
             offer = lane.offer(topic, record, bytes, callback, batchBytesMax, unlessEnded(newBatch));
+            if (!options.hasFixedLinger()) {
+                sticky.began(options.linger());
+            }
         }
         sticky.added(bytes);
         return taken(lane, offer);

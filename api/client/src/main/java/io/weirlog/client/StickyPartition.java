@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class StickyPartition {
     private final AtomicInteger current;
     private final AtomicLong addedBytes = new AtomicLong();
+    private final AtomicLong lingersNanos = new AtomicLong();
     private volatile long chosenNanos = System.nanoTime();
 
     StickyPartition(int first) {
@@ -37,9 +38,15 @@ final class StickyPartition {
         return BatchFormat.HEADER_BYTES + addedBytes.get() + bytes <= batchBytesMax;
     }
 
-    /// Returns whether the current partition was chosen at least this long ago.
+    /// Counts a batch's whole linger, even if the batch leaves early. Otherwise a program that waits for each of a few
+    /// records would put them all in one partition.
+    void began(Duration linger) {
+        lingersNanos.addAndGet(linger.toNanos());
+    }
+
+    /// Returns whether the current partition was chosen at least this long ago, by the clock or by its lingers.
     boolean hasLasted(Duration time) {
-        return System.nanoTime() - chosenNanos >= time.toNanos();
+        return Math.max(System.nanoTime() - chosenNanos, lingersNanos.get()) >= time.toNanos();
     }
 
     /// Advances from `partition` to the next one with a leader. If another thread has already advanced, returns its
@@ -50,6 +57,7 @@ final class StickyPartition {
             return current(topic);
         }
         addedBytes.set(0);
+        lingersNanos.set(0);
         chosenNanos = System.nanoTime();
         return next;
     }

@@ -78,7 +78,7 @@ class ProducerHooksTest extends BrokerAndClient {
         assertEquals(List.of(20, 20, 20, 20, 20), counts("many", 5));
     }
 
-    /// Each record lingers, so a partition's time is over after two of them at the latest.
+    /// Each record counts for its linger, so a partition's time is over after two of them at the latest.
     @Test
     void awaitedRecordsWithoutKeysReachAllPartitions() {
         assertEquals(5, partitionsOfAwaited(10, ProducerOptions.builder()));
