@@ -24,10 +24,24 @@ public final class CheckedBatches {
 
     /// @throws MalformedBatchException if the next batch is damaged; those before it are sound
     public RecordBatch next() throws MalformedBatchException {
-        var batch = RecordBatch.parse(rest);
+        var batch = peek();
         if (!batch.crcIsValid()) {
             throw new MalformedBatchException("the checksum of " + batch + " is wrong");
         }
+        return pass(batch);
+    }
+
+    /// Returns the next batch without passing it. Only its length and its format are validated.
+    public RecordBatch peek() throws MalformedBatchException {
+        return RecordBatch.parse(rest);
+    }
+
+    /// As [#next], for a batch whose header equals that of a validated one. Reads only that header and the next one.
+    public RecordBatch nextKnown() throws MalformedBatchException {
+        return pass(peek());
+    }
+
+    private RecordBatch pass(RecordBatch batch) throws MalformedBatchException {
         if (batch.leaderEpoch() < leaderEpoch) {
             throw new MalformedBatchException(batch + " follows a batch of epoch " + leaderEpoch);
         }

@@ -65,13 +65,6 @@ public final class RecordReader {
                 batch, checkedCompression(batch).decompress(batch.packedRecords(), decompressedBytesMax));
     }
 
-    /// Starts before the first record, and decompresses nothing.
-    ///
-    /// @param unpacked the bytes that [#unpacked] returned for this batch, or for an equal one
-    public static RecordReader reopen(RecordBatch batch, ByteBuffer unpacked) {
-        return new RecordReader(batch, unpacked.duplicate());
-    }
-
     /// Checks the fields of the header that a reader relies on, and returns the batch's compression.
     static Compression checkedCompression(RecordBatch batch) throws MalformedBatchException {
         var compression = batch.compression();
@@ -144,8 +137,13 @@ public final class RecordReader {
 
     /// Goes back before the first record, without unpacking the batch again.
     public void rewind() {
-        recordsRead = 0;
-        recordEnd = 0;
+        continueAt(0, 0);
+    }
+
+    /// Moves before the record with this index, which begins at this [#recordPosition].
+    void continueAt(int index, int position) {
+        recordsRead = index;
+        recordEnd = position;
     }
 
     public long offset() {

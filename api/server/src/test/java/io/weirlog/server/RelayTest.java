@@ -298,6 +298,18 @@ class RelayTest {
     }
 
     @Test
+    void aPageFromElsewhereKeepsToItsLimitsAndDoesNotWaitForMore() {
+        var big = "x".repeat(10_000);
+        cluster.node(1).append(orders, 2, big + 0, big + 1, big + 2);
+        var page = fetchOf(orders, 2, 1)
+                .setMinBytes(50_000)
+                .setMaxWait(Duration.newBuilder().setSeconds(60));
+        assertEquals(List.of(big + 1), values(fetch(1, page.clone().setMaxBytes(15_000))));
+        page.getPartitionsBuilder(0).setMaxRecords(2);
+        assertEquals(List.of(big + 1, big + 2), values(fetch(1, page)));
+    }
+
+    @Test
     void whoWaitsIsWokenByALeaderElsewhere() throws Exception {
         var one = fetchOf(orders, 2, 0)
                 .setMinBytes(1)

@@ -1,29 +1,65 @@
 package io.weirlog.server.grpc.consume;
 
+import io.weirlog.common.TopicPartition;
+import io.weirlog.log.LogSlice;
+import io.weirlog.record.BatchFormat;
 import io.weirlog.record.CheckedBatches;
-import io.weirlog.record.Compression;
 import io.weirlog.record.MalformedBatchException;
 import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordReader;
 import io.weirlog.record.UnpackedBatch;
 import io.weirlog.server.partition.AbortedBatches;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Decodes the records of one response. Skips control batches and aborted batches, and stops before a damaged batch.
+///
+/// It loads only the batches that the response reaches, and of a batch in [PartlyReadBatches] only the header.
 final class BatchDecoder {
+    /// Each further load is larger, so that a response with many small batches needs few system calls.
+    private static final int FIRST_LOAD_BYTES = 4 << 10;
+
+    private static final int LOAD_GROWTH = 4;
+
     private final Source source;
     private final Room room;
     private final RecordSink sink;
+    private final Unpacking unpacking;
+    private long loadBytes = FIRST_LOAD_BYTES;
+    private int loadedEnd;
     private int records;
     private long bytes;
     private long nextOffset;
     private OptionalInt epoch = OptionalInt.empty();
 
-    /// @param batches whole batches between position and limit
+    /// @param batches whole batches between position and limit, or the room for those of `stored`
+    /// @param stored the slice to load `batches` from; empty if they are loaded
     /// @param endOffset where the next read begins
-    record Source(ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset) {}
+    record Source(
+            TopicPartition partition,
+            ByteBuffer batches,
+            Optional<LogSlice> stored,
+            AbortedBatches aborted,
+            long firstOffset,
+            long endOffset) {
+        Source(TopicPartition partition, ByteBuffer batches, AbortedBatches aborted, long firstOffset, long endOffset) {
+            this(partition, batches, Optional.empty(), aborted, firstOffset, endOffset);
+        }
+
+        /// @throws UncheckedIOException if the log cannot be read
+        void load(int from, int to) {
+            try {
+                if (stored.isPresent()) {
+                    stored.get().copyTo(from, batches.slice(from, to - from));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
 
     /// Limits what one response takes from the batches.
     ///
@@ -35,32 +71,40 @@ final class BatchDecoder {
     record Progress(int records, long nextOffset, OptionalInt lastEpoch) {}
 
     /// @param bytesMax the limit for the decompressed size of a batch
-    /// @param keeps whether a batch that the response leaves unfinished is added to `partlyRead`
-    record Unpacking(int bytesMax, PartlyReadBatches partlyRead, boolean keeps) {}
+    record Unpacking(int bytesMax, PartlyReadBatches partlyRead) {}
 
-    private BatchDecoder(Source source, Room room, RecordSink sink) {
+    private BatchDecoder(Source source, Room room, RecordSink sink, Unpacking unpacking) {
         this.source = source;
         this.room = room;
         this.sink = sink;
+        this.unpacking = unpacking;
         this.nextOffset = source.firstOffset();
     }
 
     /// @throws MalformedBatchException if no record comes before the damage
     static Progress decode(Source source, Room room, RecordSink sink, Unpacking unpacking)
             throws MalformedBatchException {
-        var decoder = new BatchDecoder(source, room, sink);
+        var decoder = new BatchDecoder(source, room, sink, unpacking);
         // After the last batch, the trailing offsets without records are skipped too.
-        long next = decoder.takeBatches(unpacking) ? source.endOffset() : decoder.nextOffset;
+        long next = decoder.takeBatches() ? source.endOffset() : decoder.nextOffset;
         return new Progress(decoder.records, next, decoder.epoch);
     }
 
     /// Returns whether all batches were taken.
-    private boolean takeBatches(Unpacking unpacking) throws MalformedBatchException {
+    private boolean takeBatches() throws MalformedBatchException {
         var checked = new CheckedBatches(source.batches(), source.firstOffset(), source.endOffset());
-        while (checked.hasNext()) {
+        for (int at = source.batches().position(); checked.hasNext(); ) {
             RecordBatch batch;
+            Optional<RecordReader> kept;
             try {
-                batch = checked.next();
+                load(at, at);
+                var header = checked.peek();
+                int end = at + header.sizeBytes();
+                kept = unpacking.partlyRead().find(source.partition(), header, nextOffset);
+                loadBytes = kept.isPresent() ? BatchFormat.HEADER_BYTES : loadBytes;
+                load(kept.isPresent() ? end : at, end);
+                batch = kept.isPresent() ? checked.nextKnown() : checked.next();
+                at = end;
             } catch (MalformedBatchException e) {
                 if (records == 0) {
                     throw e;
@@ -75,7 +119,7 @@ final class BatchDecoder {
                 return false;
             }
             boolean isVisible = !batch.isControl() && !source.aborted().has(batch);
-            if (isVisible && !takeBatch(batch, written, unpacking)) {
+            if (isVisible && !takeBatch(batch, kept, written)) {
                 return false;
             }
             nextOffset = batch.lastOffset() + 1;
@@ -84,22 +128,32 @@ final class BatchDecoder {
         return true;
     }
 
+    /// Loads a range and the header after it, which [CheckedBatches] compares.
+    private void load(int from, int to) {
+        int limit = source.batches().limit();
+        long needed = Math.min(limit, (long) to + BatchFormat.HEADER_BYTES);
+        if (needed > loadedEnd) {
+            int start = Math.max(from, loadedEnd);
+            loadedEnd = (int) Math.min(limit, Math.max(needed, start + loadBytes));
+            loadBytes *= LOAD_GROWTH;
+            source.load(start, loadedEnd);
+        }
+    }
+
     /// Returns whether all records had room.
-    private boolean takeBatch(RecordBatch batch, OptionalInt written, Unpacking unpacking)
+    private boolean takeBatch(RecordBatch batch, Optional<RecordReader> kept, OptionalInt written)
             throws MalformedBatchException {
-        boolean isCompressed = batch.compressionId() != Compression.NONE.id();
-        var kept = isCompressed ? unpacking.partlyRead().find(batch) : Optional.<RecordReader>empty();
         if (kept.isPresent()) {
             boolean isFinished = takeRecords(kept.get(), written);
             if (isFinished) {
-                unpacking.partlyRead().forget(batch);
+                unpacking.partlyRead().forget(source.partition(), batch);
             }
             return isFinished;
         }
         try (var unpacked = UnpackedBatch.open(batch, unpacking.bytesMax())) {
             boolean isFinished = takeRecords(unpacked.records(), written);
-            if (!isFinished && isCompressed && unpacking.keeps()) {
-                unpacking.partlyRead().keep(batch, unpacked.records().unpacked());
+            if (!isFinished) {
+                unpacking.partlyRead().keep(source.partition(), batch, unpacked.records());
             }
             return isFinished;
         }
@@ -107,9 +161,9 @@ final class BatchDecoder {
 
     /// Returns whether all records had room.
     private boolean takeRecords(RecordReader reader, OptionalInt written) throws MalformedBatchException {
-        // An oversized first batch is returned whole, unless decompression makes it larger still. Most clients limit
-        // the message size.
-        long bytesMax = Math.max(room.bytes(), source.batches().remaining());
+        // A batch that is too small to be kept is not cut for its size, because each part would read it again.
+        int stored = source.batches().remaining();
+        long bytesMax = Math.max(room.bytes(), stored < PartlyReadBatches.BYTES_MIN ? stored : 0);
         while (reader.next()) {
             if (reader.offset() >= source.firstOffset()) {
                 bytes += reader.recordBytes();

@@ -119,7 +119,7 @@ final class BatchSender {
         }
         try (slice;
                 var sink = sink(slice.length())) {
-            var decoded = reader.decode(cursor.id, slice, aborted, cursor.position, room(), sink);
+            var decoded = reader.decode(cursor.id, slice, aborted, cursor.position, room(slice.length()), sink);
             return send(cursor, decoded, sink, highWatermark);
         }
     }
@@ -145,8 +145,8 @@ final class BatchSender {
             return Optional.empty();
         }
         try (var sink = sink(batches.length())) {
-            var source = new BatchDecoder.Source(batches.buffer(), arrived.aborted(), cursor.position, end);
-            return send(cursor, reader.decode(cursor.id, source, room(), sink), sink, arrived.highWatermark());
+            var source = new BatchDecoder.Source(cursor.id, batches.buffer(), arrived.aborted(), cursor.position, end);
+            return send(cursor, reader.decode(source, room(batches.length()), sink), sink, arrived.highWatermark());
         }
     }
 
@@ -173,9 +173,10 @@ final class BatchSender {
         return form.columns() ? new ColumnWriter(storedBytes) : new RecordMessages();
     }
 
-    /// Returns the limits of the next message.
-    private BatchDecoder.Room room() {
-        return new BatchDecoder.Room(credits.recordsMax(), batchBytesMax(), true);
+    /// Returns the limits of the next message. A large first batch is sent whole, unless decompression makes it larger
+    /// still: cutting it at the last bytes of the credit would split the credit into ever smaller parts.
+    private BatchDecoder.Room room(int storedBytes) {
+        return new BatchDecoder.Room(credits.recordsMax(), Math.max(batchBytesMax(), storedBytes), true);
     }
 
     private int offsets(Cursor cursor, long next) {

@@ -47,8 +47,7 @@ final class BatchUnpacker {
             common = Math.clamp(work.roomBytes() / UNCOUNTED_READS, 1, common);
         }
         try {
-            return Optional.of(
-                    BatchDecoder.decode(source, room, sink, new BatchDecoder.Unpacking(common, partlyRead, false)));
+            return Optional.of(BatchDecoder.decode(source, room, sink, new BatchDecoder.Unpacking(common, partlyRead)));
         } catch (DecompressedTooLargeException e) {
             if (common == bytesMax) {
                 throw e;
@@ -78,7 +77,7 @@ final class BatchUnpacker {
             BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink, int bytes)
             throws MalformedBatchException {
         sink.clear();
-        var unpacking = new BatchDecoder.Unpacking(bytes, partlyRead, true);
+        var unpacking = new BatchDecoder.Unpacking(bytes, partlyRead);
         return work.run(
                 (long) COPIES * bytes, WorkMemory.WAIT_MAX, () -> BatchDecoder.decode(source, room, sink, unpacking));
     }

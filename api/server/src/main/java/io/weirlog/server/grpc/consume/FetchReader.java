@@ -15,6 +15,7 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.FetchPartition;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchedPartition;
+import io.weirlog.v1.FetchedPartitionOrBuilder;
 import io.weirlog.v1.RecordForm;
 import io.weirlog.wire.Payload;
 import io.weirlog.wire.ReceivedPayload;
@@ -46,6 +47,19 @@ public final class FetchReader {
         return request.getForm() != RecordForm.RECORD_FORM_BATCHES;
     }
 
+    /// Whether the client limits its plain records, so that it may want only a small part of a batch.
+    boolean wantsPages() {
+        return wantsRecords()
+                && (request.getMaxBytes() > 0
+                        || request.getPartitionsList().stream()
+                                .anyMatch(wanted -> wanted.getMaxRecords() > 0 || wanted.getMaxBytes() > 0));
+    }
+
+    /// See [PartitionReader#decodedBytesMax].
+    long withinHeap(long bytesMax) {
+        return wantsRecords() ? reader.decodedBytesMax(bytesMax) : bytesMax;
+    }
+
     private boolean removesAborted() {
         return !wantsRecords() && !IsolationLevel.isNamed(request.getIsolation());
     }
@@ -62,7 +76,7 @@ public final class FetchReader {
     CompletableFuture<List<FetchedEntry>> read(
             List<FetchPartition> wanted, long bytesMax, IntFunction<Optional<FetchedEntry>> known) {
         List<CompletableFuture<FetchedEntry>> entries = new ArrayList<>(wanted.size());
-        var bytesLeft = wantsRecords() ? reader.decodedBytesMax(bytesMax) : bytesMax;
+        var bytesLeft = withinHeap(bytesMax);
         for (int i = 0; i < wanted.size(); i++) {
             var unchanged = known.apply(i);
             var entry = unchanged.isPresent()
@@ -207,8 +221,8 @@ public final class FetchReader {
                 var records = new RecordMessages();
                 put(reader.decode(id, slice, aborted, wanted.getOffset(), room, records), records, entry);
             }
-            boolean isCut =
-                    wanted.getMaxRecords() > 0 && entry.getRecords().getRecordsCount() == wanted.getMaxRecords();
+            boolean isCut = isFull(wanted, entry)
+                    || entry.getNextOffset() < slice.nextOffset().value();
             return new FetchedEntry(entry.build(), Payload.NONE, readTo, found.download(), isCut ? slice.length() : 0);
         }
     }
@@ -233,12 +247,16 @@ public final class FetchReader {
             }
             var room = new BatchDecoder.Room(
                     recordsMax(wanted), bytesMax(wanted, reader.decodedBytesMax(bytesMax)), false);
-            var source =
-                    new BatchDecoder.Source(batches.buffer(), aborted, wanted.getOffset(), decoded.getNextOffset());
+            var source = new BatchDecoder.Source(
+                    id.orElseThrow(), batches.buffer(), aborted, wanted.getOffset(), decoded.getNextOffset());
             var records = new RecordMessages();
-            put(reader.decode(id.orElseThrow(), source, room, records), records, decoded);
+            put(reader.decode(source, room, records), records, decoded);
             return new FetchedEntry(decoded.build(), Payload.NONE);
         }
+    }
+
+    private static boolean isFull(FetchPartition wanted, FetchedPartitionOrBuilder entry) {
+        return wanted.getMaxRecords() > 0 && entry.getRecords().getRecordsCount() == wanted.getMaxRecords();
     }
 
     private static int recordsMax(FetchPartition wanted) {
@@ -261,12 +279,12 @@ public final class FetchReader {
 
     /// Returns whether the reader must fetch again from a later offset instead of waiting. This applies if more records
     /// follow a read that yielded nothing, such as only aborted records. It also applies in the archive, where a
-    /// read ends with its block however long it waits, and at `max_records`.
+    /// read ends with its block however long it waits, and to plain records that a limit has cut off.
     boolean mustGoOn(List<FetchedEntry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             var found = entries.get(i).partition();
-            if (entries.get(i).cutBytes() > 0
-                    || ((entries.get(i).sizeBytes() == 0 || isArchived(found))
+            if (isFull(request.getPartitions(i), found)
+                    || ((entries.get(i).sizeBytes() == 0 || found.hasRecords() || isArchived(found))
                             && found.getNextOffset() > request.getPartitions(i).getOffset()
                             && found.getNextOffset() < end(found))) {
                 return true;

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// @param batches the encoded batches, if the client asked for that form; owned by the entry
 /// @param readTo empty unless a local replica was read
 /// @param download the archive download that the read waits for, if any
-/// @param cutBytes the stored bytes that were read, if the entry has reached `max_records`; otherwise 0
+/// @param cutBytes the stored bytes that were read, if the entry has reached `max_records` or `max_bytes`; otherwise 0
 public record FetchedEntry(
         FetchedPartition partition, Payload batches, Optional<End> readTo, Optional<Download> download, int cutBytes)
         implements DelayedFetch.Result {

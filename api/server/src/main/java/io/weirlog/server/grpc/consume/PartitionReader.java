@@ -23,9 +23,11 @@ import io.weirlog.server.partition.PartitionReads;
 import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.v1.Problem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -262,16 +264,17 @@ public final class PartitionReader {
         try {
             var bytes = memory.nioBuffer(0, slice.length());
             long endOffset = slice.nextOffset().value();
-            return copy(id, slice, bytes)
-                    .<Decoded>map(Decoded.Failed::new)
-                    .orElseGet(() ->
-                            decode(id, new BatchDecoder.Source(bytes, aborted, firstOffset, endOffset), room, sink));
+            var source = new BatchDecoder.Source(id, bytes, Optional.of(slice), aborted, firstOffset, endOffset);
+            return decode(source, room, sink);
+        } catch (UncheckedIOException e) {
+            return new Decoded.Failed(problems.of(id, reads.refusal(id, Objects.requireNonNull(e.getCause()))));
         } finally {
             memory.release();
         }
     }
 
-    Decoded decode(TopicPartition id, BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink) {
+    Decoded decode(BatchDecoder.Source source, BatchDecoder.Room room, RecordSink sink) {
+        var id = source.partition();
         long firstOffset = source.firstOffset();
         long endOffset = source.endOffset();
         try {
@@ -289,6 +292,7 @@ public final class PartitionReader {
                             firstOffset,
                             leftOut,
                             e));
+            source.load(0, source.batches().limit());
             // An intact batch that cannot be decoded fails on every replica, so a repair would not help.
             return new Decoded.Failed(
                     firstDamaged(source.batches(), firstOffset, endOffset).isPresent()

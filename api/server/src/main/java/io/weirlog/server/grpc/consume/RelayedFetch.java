@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 ///      |  too little -> wait for any of them, or for the end of the time
 ///      +------------------+
 /// ```
-/// Other brokers always send encoded batches, which are decoded here if the client wants plain records. All work runs
-/// on the task's sequential executor.
+/// Other brokers send encoded batches, which are decoded here if the client wants plain records. Only pages are decoded
+/// by the leader, or the same batch would travel once for each. All work runs on the task's sequential executor.
 final class RelayedFetch {
     /// How long a leader may take beyond the requested wait. After that its partitions report an unresponsive leader.
     private static final long ANSWER_MILLIS_MAX = 1_000;
@@ -251,10 +251,10 @@ final class RelayedFetch {
         var request = task.request().toBuilder()
                 .clearPartitions()
                 .setIsolation(IsolationLevel.of(task.request().getIsolation()).message())
-                .setForm(RecordForm.RECORD_FORM_BATCHES)
+                .setForm(reader.wantsPages() ? RecordForm.RECORD_FORM_RECORDS : RecordForm.RECORD_FORM_BATCHES)
                 .setRouting(Routing.ROUTING_LEADER_ONLY)
                 .setMinBytes(bytesMin)
-                .setMaxBytes(bytesMax)
+                .setMaxBytes(reader.wantsPages() ? (int) Math.max(1, reader.withinHeap(bytesMax)) : bytesMax)
                 .setMaxWait(ProtoTimes.duration(waitMillis));
         indexes.forEach(index -> request.addPartitions(task.request().getPartitions(index)));
         return request.build();
@@ -317,8 +317,8 @@ final class RelayedFetch {
     private void answer(List<FetchedEntry> entries) {
         end();
         for (var entry : entries) {
-            if (entry.batches().length() > 0) {
-                relay.passedOn(RelayedRpc.FETCH, entry.batches().length());
+            if (entry.readTo().isEmpty() && entry.sizeBytes() > 0) {
+                relay.passedOn(RelayedRpc.FETCH, entry.sizeBytes());
             }
         }
         task.answer(FetchedEntry.response(reader.fitted(entries, task.bytesMax())));
@@ -358,7 +358,7 @@ final class RelayedFetch {
                         watches.add(reader.watch(partitions, entries.get(index), () -> task.execute(this::lookAgain))));
             } else {
                 // The records seen so far were not enough, so wait for records after them.
-                var request = request(indexes, millisLeft(), 1, 1).toBuilder();
+                var request = request(indexes, millisLeft(), 1, 1).toBuilder().setForm(RecordForm.RECORD_FORM_BATCHES);
                 for (int i = 0; i < indexes.size(); i++) {
                     var seen = entries.get(indexes.get(i)).partition();
                     request.setPartitions(

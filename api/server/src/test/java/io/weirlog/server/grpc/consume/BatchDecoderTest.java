@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.weirlog.common.TopicPartition;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.Holder;
 import io.weirlog.record.BatchFormat;
+import io.weirlog.record.BatchRewriter;
 import io.weirlog.record.Compression;
 import io.weirlog.record.DecompressedTooLargeException;
+import io.weirlog.record.MalformedBatchException;
+import io.weirlog.record.RecordBatch;
 import io.weirlog.record.RecordBatchBuilder;
+import io.weirlog.record.RecordReader;
 import io.weirlog.server.ProtoTimes;
+import io.weirlog.server.fixture.LedPartition;
 import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.RecordCodec;
 import io.weirlog.v1.AbortedTransaction;
@@ -28,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -84,7 +91,7 @@ class BatchDecoderTest {
     void aFullNodePutsOffABatchThatCannotFit() throws Exception {
         append(Compression.ZSTD, 0, false, 10 << 20);
         account.heap().charge(Holder.REPLICAS, account.heap().room());
-        var source = new BatchDecoder.Source(log.duplicate().flip(), ABORTED, 0, end);
+        var source = new BatchDecoder.Source(LedPartition.ID, log.duplicate().flip(), ABORTED, 0, end);
         var room = new BatchDecoder.Room(1, 1 << 20, true);
         assertEquals(Optional.empty(), new BatchUnpacker(account, 64 << 20).decode(source, room, new RecordMessages()));
         account.heap().release(Holder.REPLICAS, account.heap().room());
@@ -100,24 +107,23 @@ class BatchDecoderTest {
         }
         var batch = builder.build();
         var partlyRead = new PartlyReadBatches(HeapAccount.unlimited(), 1 << 20);
-        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead, true)));
-        var withoutMemory = new BatchDecoder.Unpacking(1, partlyRead, false);
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead)));
+        var withoutMemory = new BatchDecoder.Unpacking(1, partlyRead);
         assertEquals(2, decodeOne(batch, 1, withoutMemory));
         assertEquals(1, decodeOne(batch, 0, withoutMemory));
         assertEquals(3, decodeOne(batch, 2, withoutMemory));
         assertThrows(DecompressedTooLargeException.class, () -> decodeOne(batch, 0, withoutMemory));
 
-        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead, true)));
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, partlyRead)));
         var ofNextLeader =
                 ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
         ofNextLeader.putInt(12, 7); // The leader epoch, which the checksum does not cover.
         assertThrows(DecompressedTooLargeException.class, () -> decodeOne(ofNextLeader, 1, withoutMemory));
 
         var small = new PartlyReadBatches(HeapAccount.unlimited(), 300_000);
-        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, small, true)));
+        assertEquals(1, decodeOne(batch, 0, new BatchDecoder.Unpacking(1 << 20, small)));
         assertThrows(
-                DecompressedTooLargeException.class,
-                () -> decodeOne(batch, 1, new BatchDecoder.Unpacking(1, small, false)));
+                DecompressedTooLargeException.class, () -> decodeOne(batch, 1, new BatchDecoder.Unpacking(1, small)));
     }
 
     /// Producer ids are consecutive, so one wrong bit can give a committed batch the id of a producer that has aborted.
@@ -138,10 +144,50 @@ class BatchDecoderTest {
         }
     }
 
-    /// Returns the offset after the record.
+    @Test
+    void aKeptBatchServesNeitherItsRewriteNorAnotherPartition() throws Exception {
+        var builder = new RecordBatchBuilder(Compression.NONE, 128);
+        for (int i = 0; i < 200; i++) {
+            builder.append(0, null, new byte[200], List.of());
+        }
+        var batch = builder.build();
+        var unpacking = new BatchDecoder.Unpacking(1 << 20, new PartlyReadBatches(account, 1 << 20));
+        assertEquals(1, decodeOne(batch, 0, unpacking));
+
+        // Compaction and erasure rewrite a batch like this, here down to every other record.
+        var rewriter = new BatchRewriter();
+        rewriter.start(RecordBatch.of(batch), OptionalLong.empty());
+        for (var records = RecordReader.open(RecordBatch.of(batch), 1 << 20); records.next(); ) {
+            if (records.offset() % 2 == 1) {
+                rewriter.keep(records);
+            }
+        }
+        var rewritten = rewriter.finish(RecordBatch.of(batch));
+        for (int offset = 0; offset < 198; offset++) {
+            assertEquals((offset | 1) + 1, decodeOne(rewritten, offset, unpacking));
+            assertEquals(offset + 1, decodeOne(batch, offset, unpacking));
+        }
+
+        var headerAlone = ByteBuffer.allocate(batch.remaining()).put(0, batch, 0, BatchFormat.HEADER_BYTES);
+        assertEquals(101, decodeOne(headerAlone, 100, unpacking));
+        var other = new TopicPartition(LedPartition.ID.topicId(), 1);
+        assertThrows(MalformedBatchException.class, () -> decodeOne(other, headerAlone, 100, unpacking));
+    }
+
     private static long decodeOne(ByteBuffer batch, long offset, BatchDecoder.Unpacking unpacking) throws Exception {
+        return decodeOne(LedPartition.ID, batch, offset, unpacking);
+    }
+
+    /// Returns the offset after the record.
+    private static long decodeOne(TopicPartition id, ByteBuffer batch, long offset, BatchDecoder.Unpacking unpacking)
+            throws Exception {
         try (var sink = new RecordMessages()) {
-            var source = new BatchDecoder.Source(batch.duplicate(), ABORTED, offset, 3);
+            var source = new BatchDecoder.Source(
+                    id,
+                    batch.duplicate(),
+                    ABORTED,
+                    offset,
+                    RecordBatch.of(batch).nextOffset());
             return BatchDecoder.decode(source, new BatchDecoder.Room(1, 1 << 20, true), sink, unpacking)
                     .nextOffset();
         }
@@ -187,7 +233,7 @@ class BatchDecoderTest {
         for (long position = 0; position < end; ) {
             var room = new BatchDecoder.Room(1 + random.nextInt(recordsMax), 1 << 20, true);
             try (RecordSink sink = columns ? new ColumnWriter(1) : new RecordMessages()) {
-                var source = new BatchDecoder.Source(log, ABORTED, position, end);
+                var source = new BatchDecoder.Source(LedPartition.ID, log, ABORTED, position, end);
                 var progress = new BatchUnpacker(account, 64 << 20)
                         .decode(source, room, sink)
                         .orElseThrow();

@@ -25,9 +25,9 @@ class PartitionReaderTest {
                 var logged = LogLines.collect(PartitionReader.class.getName(), Level.WARN)) {
             var reader = LedReads.reader(led);
             var room = new BatchDecoder.Room(10, 1_000, false);
-            var source = new BatchDecoder.Source(batch.buffer(), AbortedBatches.NONE, 0, 1);
+            var source = new BatchDecoder.Source(LedPartition.ID, batch.buffer(), AbortedBatches.NONE, 0, 1);
             for (var i = 0; i < 3 * PartitionReader.FAILURES_LOGGED_PER_MINUTE_MAX; i++) {
-                var decoded = reader.decode(LedPartition.ID, source, room, new RecordMessages());
+                var decoded = reader.decode(source, room, new RecordMessages());
                 var failed = assertInstanceOf(PartitionReader.Decoded.Failed.class, decoded);
                 assertEquals(
                         ErrorReason.ERROR_REASON_LOG_CORRUPT, failed.problem().getReason());
