@@ -1,6 +1,7 @@
 package io.weirlog.server.schema;
 
 import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.internal.v1.SchemaWithSubjects;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.HeapCache;
 import io.weirlog.schemas.Meaning;
@@ -8,10 +9,11 @@ import io.weirlog.schemas.SchemaLimits;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.GetSchemaResponse;
 import io.weirlog.v1.SchemaError;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /// Searches stored schemas by their meaning (ADR 88). An id never names another schema (S1), so its meaning is cached
@@ -25,9 +27,11 @@ final class MeaningSearch {
 
     private static final int BYTES_PER_STEP = 8;
     private static final int ENTRY_BYTES = 448;
+    /// Each answer of the coordinator waits for a proof of its leadership, so schemas are fetched in pages.
+    private static final int PAGE_IDS_MAX = 200;
 
     private final SchemaWork work;
-    private final IntFunction<GetSchemaResponse> source;
+    private final Source source;
     private final HeapAccount account;
     private final long bytesMax;
     /// [#clear] replaces the cache, so that a fetch from before it fills only the old one.
@@ -39,8 +43,12 @@ final class MeaningSearch {
     /// @param isComplete false if the steps ran out before the last id
     record Result<T>(Optional<T> found, boolean isComplete) {}
 
-    /// @param source returns a schema with its dependencies, and may block
-    MeaningSearch(HeapAccount account, SchemaWork work, IntFunction<GetSchemaResponse> source, long bytesMax) {
+    interface Source {
+        /// Blocks, and returns a schema with its dependencies, and any number of the further ones.
+        SchemaWithSubjects fetch(int id, List<Integer> furtherIds);
+    }
+
+    MeaningSearch(HeapAccount account, SchemaWork work, Source source, long bytesMax) {
         this.work = work;
         this.source = source;
         this.account = account;
@@ -59,7 +67,11 @@ final class MeaningSearch {
             Function<GetSchemaResponse, Optional<T>> accept,
             long deadlineNanos) {
         long steps = 0;
-        for (int id : ids) {
+        // A page from before a loss must fill only the cache of that time.
+        var cache = entries;
+        var page = new HashMap<Integer, GetSchemaResponse>();
+        for (int i = 0; i < ids.size(); i++) {
+            int id = ids.get(i);
             if (steps >= SchemaLimits.COMPARISON_STEPS_MAX) {
                 return new Result<>(Optional.empty(), false);
             }
@@ -68,9 +80,11 @@ final class MeaningSearch {
                         "the search among %d versions took too long: try again".formatted(ids.size())));
             }
             try {
-                var entry = entry(id);
+                var entry = entry(cache, page, id, ids.subList(i + 1, Math.min(ids.size(), i + PAGE_IDS_MAX)));
                 steps += entry.steps();
-                var found = entry.meaning().filter(wanted).flatMap(_ -> accept.apply(source.apply(id)));
+                var found = entry.meaning()
+                        .filter(wanted)
+                        .flatMap(_ -> accept.apply(source.fetch(id, List.of()).getSchema()));
                 if (found.isPresent()) {
                     return new Result<>(found, true);
                 }
@@ -85,11 +99,22 @@ final class MeaningSearch {
         return new Result<>(Optional.empty(), true);
     }
 
-    private Entry entry(int id) {
-        var cache = entries;
+    /// @param page the schemas that this search has fetched last; replaced if it lacks the id
+    private Entry entry(
+            HeapCache<Integer, Entry> cache, Map<Integer, GetSchemaResponse> page, int id, List<Integer> next) {
         var entry = cache.getIfPresent(id);
         if (entry == null) {
-            var schema = source.apply(id);
+            var schema = page.get(id);
+            if (schema == null) {
+                var fetched = source.fetch(
+                        id,
+                        next.stream()
+                                .filter(one -> cache.getIfPresent(one) == null)
+                                .toList());
+                page.clear();
+                fetched.getFurtherList().forEach(further -> page.put(further.getId(), further));
+                schema = fetched.getSchema();
+            }
             entry = new Entry(meaning(schema), SCHEMA_STEPS + schema.getSerializedSize() / BYTES_PER_STEP);
             cache.put(id, entry);
         }

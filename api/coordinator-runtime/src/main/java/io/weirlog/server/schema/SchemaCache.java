@@ -1,5 +1,6 @@
 package io.weirlog.server.schema;
 
+import io.weirlog.internal.v1.SchemaWithSubjects;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.memory.HeapCache;
 import io.weirlog.schemas.ParsedSchema;
@@ -154,9 +155,10 @@ public final class SchemaCache {
     }
 
     /// A search reads many schemas once, which must not displace those that records name.
-    private GetSchemaResponse uncached(int id) {
+    private SchemaWithSubjects uncached(int id, List<Integer> furtherIds) {
         var request = GetSchemaRequest.newBuilder().setId(id).setIncludeDependencies(true);
-        return calls.await(call -> call.setGet(request)).getSchema().getSchema();
+        return calls.await(call -> call.setGet(request).addAllFurtherIds(furtherIds))
+                .getSchema();
     }
 
     /// Returns the ids by subject. They need no parser, so they also work where the registry is off.

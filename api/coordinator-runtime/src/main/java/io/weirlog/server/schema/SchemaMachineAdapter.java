@@ -107,7 +107,7 @@ final class SchemaMachineAdapter implements CoordinatorMachine<AskRegistryReques
             case DELETE -> answer.setDeleted(delete(request.getDelete()));
             case ALTER_SETTINGS -> answer.setAltered(alter(request.getAlterSettings()));
             case LOOK_UP -> answer.setFound(reads.lookUp(request.getLookUp()));
-            case GET -> answer.setSchema(reads.get(request.getGet()));
+            case GET -> answer.setSchema(reads.get(request.getGet(), request.getFurtherIdsList()));
             case GET_VERSION -> answer.setVersion(reads.version(request.getGetVersion()));
             case LIST_SUBJECTS -> answer.setSubjects(reads.subjects(request.getListSubjects()));
             case LIST_VERSIONS -> answer.setVersions(reads.versions(request.getListVersions()));

@@ -8,6 +8,7 @@ import io.weirlog.coordinator.schemas.SchemaAnswers.Identified;
 import io.weirlog.coordinator.schemas.SchemaLists;
 import io.weirlog.coordinator.schemas.SchemaMachine;
 import io.weirlog.coordinator.schemas.SchemaQueries;
+import io.weirlog.coordinator.schemas.SchemaRefusal;
 import io.weirlog.coordinator.schemas.SchemaRequests.Selection;
 import io.weirlog.internal.v1.ReferringSubjectsCall;
 import io.weirlog.internal.v1.ResolvedReferences;
@@ -37,6 +38,8 @@ import java.util.List;
 final class SchemaReads {
     /// The most subjects that come with a schema. They spare most lookups by id a call for the caller's rights.
     static final int SUBJECTS_MAX = 64;
+    /// A page of schemas ends with the one that passes this size.
+    private static final int PAGE_BYTES = 256 << 10;
 
     private final SchemaQueries queries;
     private final SchemaLists lists;
@@ -52,15 +55,31 @@ final class SchemaReads {
         return LookUpSchemaResponse.newBuilder().setVersion(message(version, true));
     }
 
-    SchemaWithSubjects.Builder get(GetSchemaRequest request) {
+    SchemaWithSubjects.Builder get(GetSchemaRequest request, List<Integer> furtherIds) {
         var found = request.hasGuid() ? queries.schema(request.getGuid()) : queries.schema(request.getId());
-        return SchemaWithSubjects.newBuilder()
-                .setSchema(GetSchemaResponse.newBuilder()
-                        .setId(found.id())
-                        .setGuid(found.guid())
-                        .setSchema(message(found.definition()))
-                        .addAllDependencies(dependencies(found, request.getIncludeDependencies())))
+        var page = SchemaWithSubjects.newBuilder()
+                .setSchema(response(found, request))
                 .addAllSubjects(lists.subjectsOf(found.id(), SUBJECTS_MAX));
+        long bytes = page.getSchema().getSerializedSize();
+        for (var ids = furtherIds.iterator(); ids.hasNext() && bytes < PAGE_BYTES; ) {
+            try {
+                var further = response(queries.schema(ids.next()), request);
+                page.addFurther(further);
+                bytes += further.getSerializedSize();
+            } catch (SchemaRefusal _) {
+                // The caller gets the refusal if it asks for this id.
+            }
+        }
+        return page;
+    }
+
+    private GetSchemaResponse response(Identified found, GetSchemaRequest request) {
+        return GetSchemaResponse.newBuilder()
+                .setId(found.id())
+                .setGuid(found.guid())
+                .setSchema(message(found.definition()))
+                .addAllDependencies(dependencies(found, request.getIncludeDependencies()))
+                .build();
     }
 
     GetSchemaVersionResponse.Builder version(GetSchemaVersionRequest request) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weirlog.coordinator.schemas.SchemaRefusal;
+import io.weirlog.internal.v1.SchemaWithSubjects;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.schema.MeaningSearch.Result;
@@ -29,6 +30,9 @@ class MeaningSearchTest {
 
     private final SchemaWork work = new SchemaWork(true, Runnable::run);
     private Duration patience = Duration.ofHours(1);
+    /// By default the coordinator sends no pages, like that of an older release.
+    private int furtherMax;
+
     private int fetches;
     private long fetchedBytes;
 
@@ -46,11 +50,15 @@ class MeaningSearchTest {
     }
 
     private MeaningSearch search(IntFunction<GetSchemaResponse.Builder> versions) {
-        IntFunction<GetSchemaResponse> source = id -> {
-            var version = versions.apply(id).setId(id).build();
+        MeaningSearch.Source source = (id, further) -> {
+            var page =
+                    SchemaWithSubjects.newBuilder().setSchema(versions.apply(id).setId(id));
+            further.stream()
+                    .limit(furtherMax)
+                    .forEach(next -> page.addFurther(versions.apply(next).setId(next)));
             fetches++;
-            fetchedBytes += version.getSerializedSize();
-            return version;
+            fetchedBytes += page.build().getSerializedSize();
+            return page.build();
         };
         return new MeaningSearch(HeapAccount.unlimited(), work, source, 2 << 20);
     }
@@ -72,6 +80,18 @@ class MeaningSearchTest {
         assertEquals(1_000, fetches);
         assertEquals(Optional.of(1), lookUp(search, 1_000, 1).found());
         assertEquals(1_001, fetches);
+    }
+
+    @Test
+    void aColdSearchFetchesPagesAndEndsWhereItWouldWithout() {
+        furtherMax = 99;
+        var search = search(id -> version(id, 5_000));
+        assertEquals(Optional.of(1), lookUp(search, 1_000, 1).found());
+        assertEquals(10 + 1, fetches);
+        var large = search(id -> version(id, 100_000));
+        furtherMax = 2;
+        assertEquals(CUT_SHORT, lookUp(large, 1_000, 921));
+        assertEquals(Optional.of(922), lookUp(large, 1_000, 922).found());
     }
 
     @Test
