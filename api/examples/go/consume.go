@@ -39,7 +39,7 @@ func read(ctx context.Context, brokers *grpc.ClientConn, member *v1.GroupSubscri
 		return err
 	}
 	initial := &v1.ConsumeInitial{Subscription: &v1.ConsumeInitial_Group{Group: member},
-		Credit: &v1.Credit{Records: 100, Bytes: 1 << 20}}
+		Credit: &v1.Credit{Records: 10_000, Bytes: 4 << 20}}
 	stream.Send(&v1.ConsumeRequest{Request: &v1.ConsumeRequest_Initial{Initial: initial}}) // Recv reports failures.
 	for {
 		response, err := stream.Recv()

@@ -14,7 +14,7 @@ import grpc
 from weirlog.v1 import cluster_pb2, cluster_pb2_grpc, consumer_pb2, consumer_pb2_grpc
 
 VERBOSE = sys.argv[1:2] == ["-v"]
-CREDIT = consumer_pb2.Credit(records=1000, bytes=8 << 20)
+CREDIT = consumer_pb2.Credit(records=10_000, bytes=8 << 20)
 
 
 def tell(*what):
@@ -48,6 +48,7 @@ def consume(channel, group, topic, member):
             batch = response.batch
             for record in batch.records.records:
                 yield partitions[batch.assignment], record
+            sys.stdout.flush()  # Commit only what has left this process.
             commit_id += 1
             commits[commit_id] = partitions[batch.assignment], batch.next_offset
             requests.put(consumer_pb2.ConsumeRequest(commit=consumer_pb2.Commit(commit_id=commit_id, positions=[
@@ -77,7 +78,7 @@ def main(addresses, group, topic):
                 learn(channel, addresses)
                 tell("connected", addresses[0])
                 for partition, record in consume(channel, group, topic, member):
-                    print(partition, record.offset, record.value.decode(errors="replace"), sep="\t", flush=True)
+                    sys.stdout.write(f"{partition}\t{record.offset}\t{record.value.decode(errors='replace')}\n")
         except grpc.RpcError as failure:
             print(f"{addresses[0]}: {failure.code().name}: {failure.details()}", file=sys.stderr)
             if failure.code() == grpc.StatusCode.INVALID_ARGUMENT:
