@@ -33,6 +33,7 @@ class ReleasedUsageTest {
             "queue.long.retries.enable", RETIRED,
             "schemas.compatibility.strict", RETIRED,
             "weirlog consume --isolation: 1 values, default READ_UNCOMMITTED", "committed records are the default",
+            "weirlog consume --timeout: 1 values, default PT5S", "it ends at the partitions' ends",
             "client.host, WEIRLOG_CLIENT_HOST: default 0.0.0.0", "without auth.mode, a node listens only on loopback");
 
     @Test

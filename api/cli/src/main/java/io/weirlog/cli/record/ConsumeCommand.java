@@ -59,8 +59,8 @@ public final class ConsumeCommand extends ClientCommand {
             names = "--timeout",
             paramLabel = "DURATION",
             description =
-                    "Exit when all partitions are read and no record arrives for this long; default 5s. With 0s, exit at the ends that the partitions had when the reading began.")
-    private Duration timeout = Duration.ofSeconds(5);
+                    "Also wait for new records, and exit when none arrives for this long. The default is 0s: exit at the ends that the partitions had when the reading began.")
+    private Duration timeout = Duration.ZERO;
 
     @Option(
             names = {"-f", "--follow"},

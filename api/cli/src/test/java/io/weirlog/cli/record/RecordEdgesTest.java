@@ -121,7 +121,7 @@ class RecordEdgesTest {
     @Test
     void theEndOfAGrowingTopicIsWhereItWas() {
         node.write(topic, 0, 0, 3);
-        assertEquals(List.of("0", "1", "2"), linesWhile("consume T -e -n 9", () -> node.write(topic, 0, 3, 4)));
+        assertEquals(List.of("0", "1", "2"), linesWhile("consume T -n 9", () -> node.write(topic, 0, 3, 4)));
     }
 
     @Test
