@@ -20,15 +20,13 @@ import java.util.OptionalInt;
 /// It loads only the batches that the response reaches, and of a batch in [PartlyReadBatches] only the header.
 final class BatchDecoder {
     /// Each further load is larger, so that a response with many small batches needs few system calls.
-    private static final int FIRST_LOAD_BYTES = 4 << 10;
-
     private static final int LOAD_GROWTH = 4;
 
     private final Source source;
     private final Room room;
     private final RecordSink sink;
     private final Unpacking unpacking;
-    private long loadBytes = FIRST_LOAD_BYTES;
+    private long loadBytes;
     private int loadedEnd;
     private int records;
     private long bytes;
@@ -78,6 +76,7 @@ final class BatchDecoder {
         this.room = room;
         this.sink = sink;
         this.unpacking = unpacking;
+        this.loadBytes = isSmall() ? source.batches().remaining() : 0;
         this.nextOffset = source.firstOffset();
     }
 
@@ -101,7 +100,7 @@ final class BatchDecoder {
                 var header = checked.peek();
                 int end = at + header.sizeBytes();
                 kept = unpacking.partlyRead().find(source.partition(), header, nextOffset);
-                loadBytes = kept.isPresent() ? BatchFormat.HEADER_BYTES : loadBytes;
+                loadBytes = kept.isPresent() ? 0 : Math.max(loadBytes, PartlyReadBatches.BYTES_MIN);
                 load(kept.isPresent() ? end : at, end);
                 batch = kept.isPresent() ? checked.nextKnown() : checked.next();
                 at = end;
@@ -126,6 +125,10 @@ final class BatchDecoder {
             epoch = written;
         }
         return true;
+    }
+
+    private boolean isSmall() {
+        return source.batches().remaining() < PartlyReadBatches.BYTES_MIN;
     }
 
     /// Loads a range and the header after it, which [CheckedBatches] compares.
@@ -162,8 +165,7 @@ final class BatchDecoder {
     /// Returns whether all records had room.
     private boolean takeRecords(RecordReader reader, OptionalInt written) throws MalformedBatchException {
         // A batch that is too small to be kept is not cut for its size, because each part would read it again.
-        int stored = source.batches().remaining();
-        long bytesMax = Math.max(room.bytes(), stored < PartlyReadBatches.BYTES_MIN ? stored : 0);
+        long bytesMax = Math.max(room.bytes(), isSmall() ? source.batches().remaining() : 0);
         while (reader.next()) {
             if (reader.offset() >= source.firstOffset()) {
                 bytes += reader.recordBytes();
