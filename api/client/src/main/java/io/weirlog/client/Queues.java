@@ -39,11 +39,13 @@ public final class Queues {
 
     private final UnaryCalls calls;
     private final QueueAdmin admin;
+    private final PutTickets tickets;
     private final Duration timeout;
 
     Queues(UnaryCalls calls) {
         this.calls = calls;
         this.admin = new QueueAdmin(calls);
+        this.tickets = new PutTickets(calls);
         this.timeout = calls.connections().config().requestTimeout();
     }
 
@@ -190,7 +192,7 @@ public final class Queues {
                         : Optional.empty());
     }
 
-    /// Writes jobs atomically and exactly once, in one transaction. A [Producer] writes jobs faster.
+    /// Writes jobs atomically and exactly once. A [Producer] writes many jobs faster.
     ///
     /// @throws IllegalArgumentException unless the records have one topic, and name the same partition or none
     public void put(List<ProducerRecord> jobs) {
@@ -228,7 +230,11 @@ public final class Queues {
             if (group.hasPartition()) {
                 request.setPartition(group.getPartition());
             }
-            calls.call(QueueServiceGrpc.getPutMethod(), request.build(), timeout);
+            if (request.hasDelay() || request.hasDueTime()) {
+                calls.call(QueueServiceGrpc.getPutMethod(), request.build(), timeout);
+            } else {
+                tickets.put(request, timeout);
+            }
         }
     }
 

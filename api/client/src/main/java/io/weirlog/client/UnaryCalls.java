@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes idempotent calls, trying one broker after another until one responds or the call fails permanently.
@@ -84,8 +85,17 @@ final class UnaryCalls {
     ///     error
     <Q, R> R call(
             MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
+        return counted(() -> retrying(method, request, request, timeout, doneBefore));
+    }
+
+    /// @param inDoubt replaces the request once an attempt may have stored its records
+    <Q, R> R write(MethodDescriptor<Q, R> method, Q request, Q inDoubt, Duration timeout) {
+        return counted(() -> retrying(method, request, inDoubt, timeout, problem -> Optional.empty()));
+    }
+
+    private <R> R counted(Supplier<R> call) {
         try {
-            return retrying(method, request, timeout, doneBefore);
+            return call.get();
         } catch (WeirlogException e) {
             connections.counters().failures.increment();
             throw e;
@@ -97,12 +107,7 @@ final class UnaryCalls {
     ///
     /// @throws WeirlogException also if the answer is lost, in which case the request may have taken effect
     <Q, R> R callOnce(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        try {
-            return untilAccepted(method, request, timeout);
-        } catch (WeirlogException e) {
-            connections.counters().failures.increment();
-            throw e;
-        }
+        return counted(() -> untilAccepted(method, request, timeout));
     }
 
     private <Q, R> R untilAccepted(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
@@ -123,11 +128,15 @@ final class UnaryCalls {
 
     /// Makes a call for an operation that counts its own failure.
     <Q, R> R lookUp(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        return retrying(method, request, timeout, problem -> Optional.empty());
+        return retrying(method, request, request, timeout, problem -> Optional.empty());
     }
 
     private <Q, R> R retrying(
-            MethodDescriptor<Q, R> method, Q request, Duration timeout, Function<Problem, Optional<R>> doneBefore) {
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Q inDoubt,
+            Duration timeout,
+            Function<Problem, Optional<R>> doneBefore) {
         var answerLost = false;
         var outcome = AppendOutcome.APPEND_OUTCOME_NOT_APPENDED;
         var explained = Optional.<WeirlogException>empty();
@@ -146,7 +155,8 @@ final class UnaryCalls {
             try {
                 var options = Connection.AT_ANY_BROKER.withDeadline(
                         options(attemptNanos).getDeadline());
-                var answer = ClientCalls.blockingUnaryCall(channel, method, options, request);
+                var sent = outcome == AppendOutcome.APPEND_OUTCOME_UNKNOWN ? inDoubt : request;
+                var answer = ClientCalls.blockingUnaryCall(channel, method, options, sent);
                 connections.reached(address);
                 return answer;
             } catch (StatusRuntimeException e) {

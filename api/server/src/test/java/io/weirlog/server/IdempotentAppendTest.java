@@ -279,7 +279,7 @@ class IdempotentAppendTest {
         assertMistake(
                 request(topic, named("x", 0)).setBatch(batch(1, 0, false)), "leave `producer` out of the request");
         assertMistake(request(topic, named("x", 0).setProducerId(5), "a"), "choose one");
-        assertMistake(request(topic, named("x", 0).setProducerEpoch(5), "a"), "choose one");
+        assertMistake(request(topic, named("x", 0).setProducerEpoch(-5), "a"), "must be between");
         assertMistake(request(topic, named("x".repeat(251), 0), "a"), "more than 250");
         assertMistake(request(topic, named("x", -1), "a"), "base_sequence` is negative");
         assertMistake(request(topic, numbered(-1, 0, 0), "a"), "producer_id` is negative");

@@ -150,6 +150,8 @@ public enum Feature {
     COPIED_TRANSACTIONS(7, "A failover keeps each transaction whole or not at all."),
     /// A queue's cursor names the dead letters that were kicked before older ones.
     SINGLE_KICKS(7, "One dead job can be kicked alone."),
+    /// Brokers issue tickets for Writes and Puts. An older broker would store their repetitions again (ADR 194).
+    TICKETS(7, "A library's put or write of one batch needs no transaction."),
     /// A token's record has its lifetime.
     TOKEN_LIFETIMES(7, "The warning before a token's end leaves out short-lived tokens."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the

@@ -17,7 +17,11 @@ public final class PartitionChooser {
 
     /// Returns, for each partition, the ascending indexes of the request's records that go to it.
     public SortedMap<Integer, List<Integer>> choose(RecordList records, int partitionCount) {
-        var keyless = Math.floorMod(turn.getAndIncrement(), partitionCount);
+        return choose(records, partitionCount, Math.floorMod(turn.getAndIncrement(), partitionCount));
+    }
+
+    /// @param keyless the partition for records without a key
+    public static SortedMap<Integer, List<Integer>> choose(RecordList records, int partitionCount, int keyless) {
         SortedMap<Integer, List<Integer>> indexes = new TreeMap<>();
         for (var i = 0; i < records.getRecordsCount(); i++) {
             var record = records.getRecords(i);

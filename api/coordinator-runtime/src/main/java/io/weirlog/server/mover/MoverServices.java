@@ -15,6 +15,7 @@ import io.weirlog.server.queue.QueueKind;
 import io.weirlog.server.security.Authorizer;
 import io.weirlog.server.transaction.AtomicWrites;
 import io.weirlog.server.transaction.ServiceLogs;
+import io.weirlog.server.transaction.Tickets;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
@@ -39,6 +40,7 @@ public final class MoverServices implements AutoCloseable {
             ReplicaManager partitions,
             BatchAppends appends,
             AtomicWrites writes,
+            Tickets tickets,
             ServiceLogs clientLogs,
             ServiceLogs brokerLogs,
             Executor executor) {}

@@ -29,6 +29,7 @@ import io.weirlog.server.request.ProblemException;
 import io.weirlog.server.request.ServiceBuilder;
 import io.weirlog.server.transaction.HeldRequest;
 import io.weirlog.server.transaction.ServiceLogs;
+import io.weirlog.server.transaction.Tickets;
 import io.weirlog.server.transaction.TransactionProblems;
 import io.weirlog.server.transaction.WritePlan;
 import io.weirlog.server.transaction.WritePlans;
@@ -40,7 +41,6 @@ import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.PutResponse;
 import io.weirlog.v1.TopicRecords;
 import io.weirlog.v1.WriteResponse;
-import io.weirlog.v1.WrittenRecords;
 import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +58,8 @@ import java.util.stream.Stream;
 
 /// Serves `QueueService.Put`: writes records to their topic, or to `__delayed` if they are not due yet.
 ///
-/// A request is written as a whole. That takes a transaction only if it has a `request_id` or several batches.
+/// A request is written as a whole. That takes a transaction only if it has several batches, or a `request_id`
+/// without a [ticket][Tickets].
 public final class Puts {
     private static final Duration DELAY_MAX = Duration.ofDays(365);
     private static final long RETRY_MILLIS = 50;
@@ -101,6 +102,7 @@ public final class Puts {
         var partition = request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty();
         return topics.onceKnown(List.of(new TopicLookup.Named(request.getTopic(), ByteString.EMPTY, partition)))
                 .thenComposeAsync(_ -> call.run(), call.inContext)
+                .thenApply(call::response)
                 .whenComplete((_, _) -> call.held.release());
     }
 
@@ -185,13 +187,21 @@ public final class Puts {
             return Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         }
 
-        CompletableFuture<PutResponse> run() {
+        CompletableFuture<WriteResponse> run() {
             var records =
                     TopicRecords.newBuilder().setTopic(request.getTopic()).addAllRecords(request.getRecordsList());
             if (request.hasPartition()) {
                 records.setPartition(request.getPartition());
             }
             var parts = plans.parts(records.build());
+            if (request.hasTicket()
+                    && request.hasRequestId()
+                    && request.getDueCase() == PutRequest.DueCase.DUE_NOT_SET) {
+                var asked =
+                        new Tickets.Request(records.build(), request.getTicket(), request.getInDoubt(), millisLeft());
+                return broker.tickets()
+                        .write(asked, held::release, () -> inTransaction(parts, broker.clientLogs(), held::release));
+            }
             if (dueMillis.isEmpty()) {
                 return write(parts, broker.clientLogs(), held::release);
             }
@@ -233,7 +243,7 @@ public final class Puts {
                     .map(content -> new DelayedBatch(address, dueMillis.orElseThrow(), 0, content));
         }
 
-        private CompletableFuture<PutResponse> delay(
+        private CompletableFuture<WriteResponse> delay(
                 List<DelayedBatch> parcels, TopicId steps, Optional<Problem> ofSchemas) {
             int step = DelaySteps.stepFor(
                     dueMillis.orElseThrow() - broker.appends().nowMillis());
@@ -244,7 +254,7 @@ public final class Puts {
             // The last checkpoint of a demotion may lack a write that ends after the topic was closed.
             return write(List.of(part), logs, () -> {})
                     .thenCompose(response -> closure()
-                            .map(problem -> ProblemException.<PutResponse>failed(problem.toBuilder()
+                            .map(problem -> ProblemException.<WriteResponse>failed(problem.toBuilder()
                                     .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
                                     .build()))
                             .orElseGet(() -> CompletableFuture.completedFuture(response)));
@@ -265,14 +275,14 @@ public final class Puts {
                     : broker.brokerLogs().append(append);
         }
 
-        private CompletableFuture<PutResponse> write(List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
+        private CompletableFuture<WriteResponse> write(List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
             if (parts.size() > 1 || request.hasRequestId()) {
                 return inTransaction(parts, logs, begun);
             }
             begun.run();
             var part = parts.getFirst();
             return logs.append(part.append(millisLeft()).build())
-                    .thenApply(response -> response(written(part, response)))
+                    .thenApply(part::written)
                     .exceptionallyComposeAsync(
                             failure -> Relay.problem(topics.self(), failure).getReason()
                                             == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
@@ -281,23 +291,26 @@ public final class Puts {
                             inContext);
         }
 
-        private CompletableFuture<PutResponse> inTransaction(
+        private CompletableFuture<WriteResponse> inTransaction(
                 List<WritePlan.Part> parts, ServiceLogs logs, Runnable begun) {
             var key = new WriteKey(
-                    Uuids.uuid(request.getRequestId()).orElseGet(UUID::randomUUID), WritePlans.hash(request));
+                    Uuids.uuid(request.getRequestId()).orElseGet(UUID::randomUUID),
+                    WritePlans.hash(request.toBuilder().clearInDoubt().build()));
             var plan = new WritePlan(Optional.of(key), parts, Optional.empty(), Optional.empty(), millisLeft());
             return broker.writes()
                     .write(plan, logs, begun)
-                    .thenApply(this::response)
                     .exceptionallyCompose(failure -> request.hasRequestId()
                             ? CompletableFuture.failedFuture(failure)
                             : ProblemException.failed(
                                     TransactionProblems.ofOnlyAttempt(Relay.problem(topics.self(), failure))));
         }
 
-        private PutResponse response(WriteResponse written) {
-            var response = PutResponse.newBuilder().setRepeated(written.getRepeated());
-            if (!written.getRecords(0).getTopic().equals(InternalTopics.DELAYED)) {
+        PutResponse response(WriteResponse written) {
+            var response = PutResponse.newBuilder()
+                    .setRepeated(written.getRepeated())
+                    .setTicket(written.getTicket())
+                    .setTicketRefused(written.getTicketRefused());
+            if (written.getTicketRefused() || !written.getRecords(0).getTopic().equals(InternalTopics.DELAYED)) {
                 written.getRecordsList()
                         .forEach(records -> response.addRecordsBuilder()
                                 .setPartition(records.getPartition())
@@ -310,16 +323,6 @@ public final class Puts {
             }
             return response.build();
         }
-    }
-
-    private static WriteResponse written(WritePlan.Part part, AppendResponse response) {
-        return WriteResponse.newBuilder()
-                .addRecords(WrittenRecords.newBuilder()
-                        .setTopic(part.topic())
-                        .setPartition(part.id().partition())
-                        .setBaseOffset(response.getResults(0).getAppended().getBaseOffset())
-                        .setRecordCount(part.records().getRecordsCount()))
-                .build();
     }
 
     private static Problem notCreated(String obstacle) {

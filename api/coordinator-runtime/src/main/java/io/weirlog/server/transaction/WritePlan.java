@@ -6,10 +6,13 @@ import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.Uuids;
 import io.weirlog.v1.Acks;
 import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.Compression;
 import io.weirlog.v1.GroupOffsets;
 import io.weirlog.v1.JobReceipts;
 import io.weirlog.v1.RecordList;
+import io.weirlog.v1.WriteResponse;
+import io.weirlog.v1.WrittenRecords;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +37,22 @@ public record WritePlan(
                     .setTimeout(ProtoTimes.duration(timeoutMillis))
                     .setCompression(compression)
                     .setRecords(records);
+        }
+
+        /// Returns the answer to a request that consists of this part, and was stored without a transaction.
+        public WriteResponse written(AppendResponse response) {
+            var appended = response.getResults(0).getAppended();
+            return WriteResponse.newBuilder()
+                    .addRecords(WrittenRecords.newBuilder()
+                            .setTopic(topic)
+                            .setTopicId(Uuids.bytes(id.topicId()))
+                            .setPartition(id.partition())
+                            .setBaseOffset(appended.getBaseOffset())
+                            .setRecordCount(appended.getRecordCount())
+                            .setLeaderEpoch(appended.getLeaderEpoch()))
+                    .setRepeated(appended.getRepeated())
+                    .setVisible(true)
+                    .build();
         }
 
         Part slice(int from, int to) {

@@ -156,7 +156,11 @@ public final class WritePlans {
 
     /// Hashes the request's content to distinguish a retry from a reused request id. It need not resist attacks.
     static long contentHash(WriteRequest request) {
-        return hash(request.toBuilder().clearRequestId().clearTimeout().build());
+        return hash(request.toBuilder()
+                .clearRequestId()
+                .clearTimeout()
+                .clearInDoubt()
+                .build());
     }
 
     public static long hash(MessageLite content) {

@@ -15,6 +15,7 @@ import io.weirlog.server.mover.MoverServices;
 import io.weirlog.server.queue.QueueTransactions;
 import io.weirlog.server.queue.QueuesTopic;
 import io.weirlog.server.transaction.ServiceLogs;
+import io.weirlog.server.transaction.Tickets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,8 +70,9 @@ final class CoordinatorServices implements BrokerPart {
                 (id, marker, _, deadlineNanos) -> offsets.end(id.partition(), marker, deadlineNanos));
         data.markers.add(QueuesTopic.TOPIC, (id, marker, _, _) -> receipts.end(id, marker));
         var logs = new ServiceLogs(data.producer::append, groups.port(), receipts::hold);
-        transactionApi = data.transactions.api(logs, data.memory);
-        movers = movers(broker, data, logs, delayed);
+        var tickets = new Tickets(topics, broker.settings, data.transactions.writes(), logs);
+        transactionApi = data.transactions.api(logs, tickets, data.memory);
+        movers = movers(broker, data, logs, tickets, delayed);
         // Queues and their mover need each other: a dead letter and its settlement share one transaction.
         queues.servedBy(movers.deadLetters(queues.records(), broker.access.authorizer()));
     }
@@ -91,13 +93,14 @@ final class CoordinatorServices implements BrokerPart {
     }
 
     private static MoverServices movers(
-            BrokerContext broker, DataServices data, ServiceLogs logs, DelayedCounts delayed) {
+            BrokerContext broker, DataServices data, ServiceLogs logs, Tickets tickets, DelayedCounts delayed) {
         var dependencies = new MoverServices.Dependencies(
                 broker.topics,
                 broker.settings,
                 broker.partitions,
                 data.appends,
                 data.transactions.writes(),
+                tickets,
                 logs,
                 logs.withAppends(data.producer::appendAsBroker),
                 broker.executor);

@@ -19,8 +19,8 @@ record Sequence(long producerId, short epoch, int base) {
         if (given.getClientId().length() > CLIENT_ID_CHARS_MAX) {
             message = "`producer.client_id` has more than " + CLIENT_ID_CHARS_MAX + " characters: "
                     + given.getClientId().length();
-        } else if (named && (given.getProducerId() != 0 || given.getProducerEpoch() != 0)) {
-            message = "`producer` has a `client_id` as well as a `producer_id` or `producer_epoch`: choose one";
+        } else if (named && given.getProducerId() != 0) {
+            message = "`producer` has a `client_id` as well as a `producer_id`: choose one";
         } else if (given.getProducerId() < 0) {
             message = "`producer.producer_id` is negative: " + given.getProducerId();
         } else if (given.getProducerEpoch() < 0 || given.getProducerEpoch() > Short.MAX_VALUE) {

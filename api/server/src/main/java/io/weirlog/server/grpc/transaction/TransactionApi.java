@@ -16,8 +16,10 @@ import io.weirlog.server.security.CallRights;
 import io.weirlog.server.transaction.AtomicWrites;
 import io.weirlog.server.transaction.HeldRequest;
 import io.weirlog.server.transaction.LostMarkers;
+import io.weirlog.server.transaction.Tickets;
 import io.weirlog.server.transaction.TransactionListing;
 import io.weirlog.server.transaction.TransactionRpcs;
+import io.weirlog.server.transaction.WritePlan;
 import io.weirlog.server.transaction.WritePlans;
 import io.weirlog.v1.AbortTransactionRequest;
 import io.weirlog.v1.AbortTransactionResponse;
@@ -44,6 +46,7 @@ public final class TransactionApi {
     private final WritePlans plans;
     private final AtomicWrites writes;
     private final AtomicWrites.Logs logs;
+    private final Tickets tickets;
     private final LostMarkers lostMarkers;
     private final RequestMemory memory;
 
@@ -54,6 +57,7 @@ public final class TransactionApi {
             TransactionListing listing,
             AtomicWrites writes,
             AtomicWrites.Logs logs,
+            Tickets tickets,
             LostMarkers lostMarkers,
             RequestMemory memory) {
         this.topics = topics;
@@ -62,6 +66,7 @@ public final class TransactionApi {
         this.plans = new WritePlans(topics);
         this.writes = writes;
         this.logs = logs;
+        this.tickets = tickets;
         this.lostMarkers = lostMarkers;
         this.memory = memory;
     }
@@ -124,7 +129,8 @@ public final class TransactionApi {
     private CompletableFuture<WriteResponse> write(WriteRequest request) {
         authorizeJobs(request, CallRights.current());
         var held = new HeldRequest(memory, request.getSerializedSize());
-        return topics.onceKnown(WritePlans.names(request), () -> write(request, held::release));
+        return topics.onceKnown(WritePlans.names(request), () -> write(request, held::release))
+                .whenComplete((_, _) -> held.release());
     }
 
     /// Receipts can be forged, so finishing a job needs the same right to its topic as taking it.
@@ -141,23 +147,19 @@ public final class TransactionApi {
     }
 
     private CompletableFuture<WriteResponse> write(WriteRequest request, Runnable begun) {
-        return switch (read(request, begun)) {
-            case WritePlans.Read.Wrong(var problem) -> {
-                begun.run();
-                yield ProblemException.failed(problem);
-            }
+        return switch (plans.read(request)) {
+            case WritePlans.Read.Wrong(var problem) -> ProblemException.failed(problem);
             case WritePlans.Read.Plan(var plan) ->
-                writes.write(plan.within(ServiceBuilder.waitMillis(plan.timeoutMillis())), logs, begun);
+                write(request, plan.within(ServiceBuilder.waitMillis(plan.timeoutMillis())), begun);
         };
     }
 
-    /// Builds the plan. Releases the request's memory on an exception, because it would otherwise leak.
-    private WritePlans.Read read(WriteRequest request, Runnable begun) {
-        try {
-            return plans.read(request);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            begun.run();
-            throw e;
+    private CompletableFuture<WriteResponse> write(WriteRequest request, WritePlan plan, Runnable begun) {
+        if (!request.hasTicket() || request.getRecordsCount() > 1 || request.hasOffsets() || request.hasReceipts()) {
+            return writes.write(plan, logs, begun);
         }
+        var asked = new Tickets.Request(
+                request.getRecords(0), request.getTicket(), request.getInDoubt(), plan.timeoutMillis());
+        return tickets.write(asked, begun, () -> writes.write(plan, logs, begun));
     }
 }

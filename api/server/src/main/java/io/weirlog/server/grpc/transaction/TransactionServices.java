@@ -30,6 +30,7 @@ import io.weirlog.server.transaction.LostMarkers;
 import io.weirlog.server.transaction.MarkerWriter;
 import io.weirlog.server.transaction.PartitionConfirmations;
 import io.weirlog.server.transaction.RelayedMarkers;
+import io.weirlog.server.transaction.Tickets;
 import io.weirlog.server.transaction.TransactionKind;
 import io.weirlog.server.transaction.TransactionListing;
 import io.weirlog.server.transaction.TransactionsTopic;
@@ -121,8 +122,8 @@ public final class TransactionServices implements AutoCloseable {
     ///
     /// @param logs receives the records and offsets of atomic writes
     /// @param memory bounds the requests whose writes have not begun yet
-    public TransactionApi api(AtomicWrites.Logs logs, RequestMemory memory) {
-        return new TransactionApi(topics, calls, listing, writes, logs, lostMarkers, memory);
+    public TransactionApi api(AtomicWrites.Logs logs, Tickets tickets, RequestMemory memory) {
+        return new TransactionApi(topics, calls, listing, writes, logs, tickets, lostMarkers, memory);
     }
 
     /// Returns the services that other brokers call.
