@@ -134,7 +134,7 @@ class MasksTest {
         var ofRequests = new TreeSet<>(Set.of("Any.value"));
         addFieldsOfBytes(Change.getDescriptor(), new HashSet<>(), ofRequests);
         fields.removeAll(ofRequests);
-        assertEquals(Set.of("QueuePartition.progress", "RefusedReceipt.receipt"), fields);
+        assertEquals(Set.of("QueuePartition.progress", "RefusedReceipt.receipt", "WriteResponse.ticket"), fields);
     }
 
     @Test
