@@ -162,7 +162,7 @@ export class Routes {
       return false;
     }
     if (message?.problem) this.restart(reading, Infinity);
-    else if (route.needsHome) this.updateSoon();
+    else if (route.needsHome && (route.follower ?? route.source)) this.updateSoon();
     route.needsHome = message?.problem !== undefined;
     return true;
   }
