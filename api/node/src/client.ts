@@ -12,6 +12,7 @@ import { checkParts } from './problems';
 import { Producer, type ProducerOptions } from './producer';
 import { type Job, Queues } from './queues';
 import { type ConsumedRecord, decodeRecords, type NewRecord, toMessage, type TopicPartition } from './records';
+import { Tickets } from './tickets';
 import { fromMillis, isolation } from './wire';
 import { type JobHandler, Worker, type WorkOptions } from './worker';
 
@@ -66,6 +67,7 @@ export class Client {
   readonly groups: Groups;
   readonly queues: Queues;
   readonly #cluster: Cluster;
+  readonly #tickets: Tickets;
   readonly #readers = new Set<Consumer | Worker>();
   readonly #producers = new Set<Producer>();
   readonly #overdue = new AbortController();
@@ -76,7 +78,8 @@ export class Client {
     this.#cluster = new Cluster(addresses, options);
     this.topics = new Topics(this.#cluster);
     this.groups = new Groups(this.#cluster);
-    this.queues = new Queues(this.#cluster);
+    this.#tickets = new Tickets(this.#cluster);
+    this.queues = new Queues(this.#cluster, this.#tickets);
   }
 
   producer(options: ProducerOptions = {}): Producer {
@@ -114,12 +117,15 @@ export class Client {
       const receipts = job && { queue: job.queue, done: [job.receipt] };
       const request = { requestId: randomBytes(16), records: runs, offsets, receipts };
       // A member's offsets are valid only in its site, so such a write waits for no other primary.
-      const written = await cluster.writing(runs, () => cluster.retry((broker, limits) => {
+      const transact = () => cluster.retry((broker, limits) => {
         if (offsets && offsets.site !== broker.site) throw lostWithSite();
         return broker.call('TransactionService/Write', request, limits).catch((error) => {
           throw offsets && cluster.sites.awaitsPrimary(asFailure(error)) ? lostWithSite() : error;
         });
-      }, { writes: true }));
+      }, { writes: true });
+      const isPlain = runs.length === 1 && !offsets && !receipts;
+      const written = await cluster.writing(runs, () =>
+        (isPlain ? this.#tickets.call('TransactionService/Write', runs[0].topic, request) : transact()));
       return written.records.map(({ topic, partition, baseOffset, recordCount }) =>
         ({ topic, partition, offset: baseOffset, count: recordCount }));
     } catch (error) {
@@ -141,13 +147,16 @@ export class Client {
     demand(partition !== undefined, 'append needs a topic and a partition');
     const messages = [records].flat().map(toMessage);
     // No trace header is added, because the broker refuses a repetition whose headers differ.
-    const { offset, repeated } = await this.#cluster.counters.writing(messages.length, append(this.#cluster, {
+    const request = {
       topic,
       partition: whole('partition', partition),
       records: { records: messages },
       expectedBaseOffset: long('expectedOffset', expectedOffset),
       producer: sequence && { clientId: sequence.writer, baseSequence: whole('base', sequence.base) },
-    }, { once: !sequence }));
+    };
+    const appended = append(this.#cluster, async (broker, timeout, limits) =>
+      (await broker.call('ProducerService/Append', { ...request, timeout }, limits)).results[0], { once: !sequence });
+    const { offset, repeated } = await this.#cluster.counters.writing(messages.length, appended);
     return { offset, repeated };
   }
 

@@ -3,12 +3,13 @@ import * as grpc from '@grpc/grpc-js';
 import type { Addresses, ClusterName } from './addresses';
 import { Call, SLOW_MS } from './call';
 import { Channel, CONNECT_MS } from './channel';
-import type { WatchBrokersResponse } from './contract';
+import type { AppendResult, WatchBrokersResponse } from './contract';
 import { currentToken } from './credentials';
 import { amended, asFailure, failure, type WeirlogError } from './errors';
 import type { ClientOptions } from './options';
 import { fromStatus } from './problems';
 import { scram } from './scram';
+import { type Append, Sender } from './sender';
 import type { SiteFollower } from './site-follower';
 import { type SiteReport, toReport } from './sites';
 import { Stream } from './stream';
@@ -65,6 +66,7 @@ export class Connection {
   #opening?: Promise<void>;
   #connecting?: Promise<void>;
   #session?: string;
+  #sender?: Sender;
   #retired = false;
   #wasCut = false;
 
@@ -85,16 +87,22 @@ export class Connection {
     return oldest?.began ?? Infinity;
   }
 
-  async call<M extends Method>(method: M, request: Request<M>, limits: Limits): Promise<Response<M>> {
-    const [call, ended] = this.#begin(limits);
-    const forget = onAbort(limits.signal, () => call.end(asFailure(limits.signal.reason)));
-    const own = { deadline: limits.deadline, signal: call.signal };
-    try {
-      return await this.#unary(method, request, await this.#prepare(own), own);
-    } finally {
-      forget();
-      ended();
-    }
+  call<M extends Method>(method: M, request: Request<M>, limits: Limits): Promise<Response<M>> {
+    return this.#during(limits, async (own) => this.#unary(method, request, await this.#prepare(own), own));
+  }
+
+  /** Each append counts as a call, and their stream does not. So an idle stream holds neither connection nor process. */
+  append(append: Append, limits: Limits, lastDeadline: number): Promise<AppendResult> {
+    return this.#during(limits, async (own, call) => {
+      const headers = this.#sender?.takesMore ? undefined : await this.#prepare(own);
+      if (!this.#sender?.takesMore) {
+        const stream = this.#stream('ProducerService/Produce', headers!);
+        void stream.ended.then(onAbort(this.#life.signal, () => stream.cancel()));
+        this.#sender = new Sender(stream, this.#owner.options.clientId);
+      }
+      call.at = this.#sender.brokerId;
+      return this.#sender.append(append, { ...own, lastDeadline });
+    });
   }
 
   /** Opens a stream, and returns it with the answer to its first request. The limits apply only to that. */
@@ -173,9 +181,22 @@ export class Connection {
   }
 
   moveCalls(verdict: Verdict): void {
+    // Behind a proxy, a new stream may reach a sound broker.
+    if (verdict.shunned.has(this.#sender?.brokerId ?? NaN)) this.#sender?.retire();
     for (const call of this.#calls) {
       const ids = call.at === undefined ? [...this.seen] : [call.at];
       if (ids.length > 0 && ids.every((id) => verdict.shunned.has(id))) call.move(this.address);
+    }
+  }
+
+  async #during<T>(limits: Limits, action: (own: Limits, call: Call) => Promise<T>): Promise<T> {
+    const [call, ended] = this.#begin(limits);
+    const forget = onAbort(limits.signal, () => call.end(asFailure(limits.signal.reason)));
+    try {
+      return await action({ deadline: limits.deadline, signal: call.signal }, call);
+    } finally {
+      forget();
+      ended();
     }
   }
 
@@ -333,6 +354,7 @@ export class Connection {
     if (error.reason === 'CLUSTER_MISMATCH' && method !== WATCH && !this.isSpare) {
       // Behind a proxy the cluster can change while the connection stays.
       this.#cluster = undefined;
+      this.#sender?.retire();
       return addresses.mismatch(this.address);
     }
     if (end.code !== grpc.status.UNAUTHENTICATED || !options.user || method === 'AccessService/Login') return error;

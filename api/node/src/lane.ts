@@ -77,6 +77,9 @@ export class Lane {
   busy = false;
   readonly #queue: Batch<Pending>[] = [];
   readonly #due = new Condition();
+  /** The last batch of the queue, and the latest deadline that it takes. */
+  #filling?: Batch<Pending>;
+  #joinsUntil = 0;
   #batchBytes: number;
   #site?: number;
   #identity?: InitProducerResponse;
@@ -89,19 +92,17 @@ export class Lane {
 
   /** Returns whether the record would join a batch that has begun. */
   joins(record: Pending): boolean {
-    const last = this.#queue.at(-1);
-    return last !== undefined && last.fits(record, this.#batchBytes)
-      && record.deadline <= last.entries[0].deadline + BATCH_SPAN_MS + this.sending.lingerMs();
+    return record.deadline <= this.#joinsUntil && this.#filling?.fits(record, this.#batchBytes) === true;
   }
 
   add(record: Pending, body: Body): void {
-    const queue = this.#queue;
-    const begins = !this.joins(record);
-    const batch = begins ? new Batch<Pending>(this.sending.pool, queue.at(-1)?.bytes ?? 0) : queue[queue.length - 1];
+    if (this.joins(record)) return this.#filling!.add(record, body);
+    const batch = new Batch<Pending>(this.sending.pool, this.#filling?.bytes ?? 0);
     batch.add(record, body);
-    if (begins) queue.push(batch);
-    if (!this.busy) void this.#run();
-    else if (begins) this.hurry();
+    this.#queue.push((this.#filling = batch));
+    this.#joinsUntil = record.deadline + BATCH_SPAN_MS + this.sending.lingerMs();
+    if (this.busy) this.hurry();
+    else void this.#run();
   }
 
   /** Ends the current linger. */
@@ -115,6 +116,7 @@ export class Lane {
       const isFull = this.#queue.length > 1 || this.#queue[0].bytes >= this.#batchBytes;
       const lingerMs = isFull ? 0 : this.sending.lingerMs();
       await (lingerMs > 0 ? this.#due.wait(lingerMs) : nextTurn());
+      if (this.#queue.length === 1) this.#filling = undefined;
       await this.#deliver(this.#queue.shift()!);
     }
     this.busy = false;
@@ -172,8 +174,9 @@ export class Lane {
       this.#sequence = 0;
     }
     const batch = await unsealed.seal(this.#identity, this.#sequence, compress);
-    const { offset, leader } =
-      await append(cluster, { topic, topicId, partition, batch }, { deadline, signal, site, prefer: this.leader });
+    const { offset, leader } = await append(cluster,
+      (broker, timeout, limits) => broker.append({ topic, topicId, partition, batch, timeout }, limits, deadline),
+      { deadline, signal, site, prefer: this.leader });
     this.#sequence = (this.#sequence + records.length) % 2 ** 31;
     this.leader = leader;
     // A leader remembers the offsets of a producer's last five batches, and this is the last one.

@@ -35,7 +35,7 @@ export interface ClientOptions {
   /** With `tracing`, lets the global propagator store the caller's baggage in the records too. Default: false. */
   traceBaggage?: boolean;
   tls?: boolean | TlsOptions;
-  /** A token, or a function that returns the current one. The function is called for each request, and retried. */
+  /** A token, or a function that returns the current one. The function is called for each call or stream, and retried. */
   token?: string | (() => string | Promise<string>);
   user?: string;
   password?: string;

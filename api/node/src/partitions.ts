@@ -1,16 +1,19 @@
 // Calls whose responses report failures for each partition.
 import type { Cluster, RetryOptions } from './cluster';
+import type { Connection, Limits } from './connection';
+import type { AppendResult, Duration } from './contract';
 import { checkParts, fromProblem } from './problems';
 import { type Position, type TopicPartition, toStart } from './records';
-import { fromMillis, isolation, type Request } from './wire';
+import { fromMillis, isolation } from './wire';
 
-/** Appends to one partition, and returns once all in-sync replicas have the records. */
-export function append(cluster: Cluster, request: Request<'ProducerService/Append'>, options: RetryOptions) {
+type Appending = (broker: Connection, timeout: Duration | undefined, limits: Limits) => Promise<AppendResult>;
+
+/** Repeats an append to one partition, and returns once all in-sync replicas have the records. */
+export function append(cluster: Cluster, attempt: Appending, options: RetryOptions) {
   return cluster.retry(async (broker, limits) => {
     // The broker gives up first, because it may know the outcome.
     const timeout = fromMillis(Math.max(1, 0.9 * (limits.deadline - performance.now())));
-    const { results } = await broker.call('ProducerService/Append', { ...request, timeout }, limits);
-    const { appended, failure, leader } = results[0];
+    const { appended, failure, leader } = await attempt(broker, timeout, limits);
     if (appended) return { offset: appended.baseOffset, repeated: appended.repeated, leader: leader?.address };
     const certain = failure?.outcome === 'APPEND_OUTCOME_NOT_APPENDED';
     throw fromProblem(failure?.problem ?? null, certain ? 'NOT_APPENDED' : 'UNKNOWN');

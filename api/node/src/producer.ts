@@ -19,7 +19,7 @@ export interface ProducerOptions {
   compression?: 'none' | 'gzip';
   /** How long a batch waits for more records. Default: 0, which is one turn of the event loop. */
   lingerMs?: number;
-  /** The size of a full batch before compression. Default: 1 MB, which the defaults of topics and nginx allow. */
+  /** The size of a full batch before compression. Default: 1 MB, which a topic's default limit allows. */
   batchBytes?: number;
   /** The memory for unacknowledged records. Default: 32 MiB. */
   bufferBytes?: number;

@@ -6,6 +6,7 @@ import { demand, long, noOthers, whole } from './options';
 import { checkParts } from './problems';
 import { createQueue, type QueueOptions } from './queue-creation';
 import { type ConsumedRecord, decodeRecord, type NewRecord, toMessage, type TopicPartition } from './records';
+import type { Tickets } from './tickets';
 import { fromMillis } from './wire';
 
 const REASON_CHARACTERS_MAX = 500;
@@ -72,10 +73,12 @@ export function settlement({ receipt }: Job, outcome: JobOutcome, reason = '', d
 /** Manages work queues, and handles jobs without a worker. */
 export class Queues {
   readonly #cluster: Cluster;
+  readonly #tickets: Tickets;
 
   /** @internal */
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, tickets: Tickets) {
     this.#cluster = cluster;
+    this.#tickets = tickets;
   }
 
   async create(queue: string, options: QueueOptions = {}): Promise<void> {
@@ -158,7 +161,9 @@ export class Queues {
       delay: fromMillis(long('delayMs', delayMs)),
       requestId: randomBytes(16),
     };
-    await this.#cluster.writing([request], () => this.#cluster.call('QueueService/Put', request, { writes: true }));
+    await this.#cluster.writing([request], () => (request.delay
+      ? this.#cluster.call('QueueService/Put', request, { writes: true })
+      : this.#tickets.call('QueueService/Put', topic, request)));
   }
 
   /** Leases jobs, or returns none after `waitMs`. Nothing extends these leases automatically. */

@@ -65,18 +65,21 @@ function toBytes(data: Data | undefined): Buffer | undefined {
 /** `NewRecord` declares only numbers, because released programs read its `timestamp` as one. */
 const toMillis = (time?: number | Date) => (time instanceof Date ? time.getTime() : time);
 
+function toHeaders(headers: NonNullable<NewRecord['headers']>): contract.Header[] {
+  demand(typeof headers === 'object', 'headers must be an object, or pairs of name and value');
+  return (Symbol.iterator in headers ? [...headers] : Object.entries(headers)).map((pair) => {
+    demand(typeof pair === 'object' && typeof pair?.[0] === 'string', 'a header must be a pair of name and value');
+    return { key: pair[0], value: toBytes(pair[1]) };
+  });
+}
+
 export function checkRecord(record: NewRecord): CheckedRecord {
   // A forgotten value must not delete a key.
   demand(record?.value !== undefined, "a record must be an object with a value, such as { value: 'text' }");
-  const headers = record.headers ?? [];
-  demand(typeof headers === 'object', 'headers must be an object, or pairs of name and value');
   return {
     key: toBytes(record.key),
     value: toBytes(record.value),
-    headers: (Symbol.iterator in headers ? [...headers] : Object.entries(headers)).map((pair) => {
-      demand(typeof pair === 'object' && typeof pair?.[0] === 'string', 'a header must be a pair of name and value');
-      return { key: pair[0], value: toBytes(pair[1]) };
-    }),
+    headers: record.headers === undefined || record.headers === null ? [] : toHeaders(record.headers),
     timestamp: long('timestamp', toMillis(record.timestamp)),
   };
 }

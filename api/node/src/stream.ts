@@ -47,8 +47,8 @@ export class Stream<M extends Method, C extends { readonly address: string }> {
     return this.entry.wasMoved;
   }
 
-  send(request: Request<M>): void {
-    if (!this.#error && this.#call.writable) this.#call.write(request);
+  send(request: Request<M>, onWritten?: () => void): void {
+    if (!this.#error && this.#call.writable) this.#call.write(request, onWritten);
   }
 
   /** Sends a request and returns the next message. It serves the handshake, before `listen`. */

@@ -1,5 +1,5 @@
 // Encodes and decodes the messages of the contract.
-import { type INamespace, Root, type Type } from 'protobufjs/light';
+import { type INamespace, Root, type Type, Writer } from 'protobufjs/light';
 import { descriptor, type Duration, type Methods } from './contract';
 
 /** A message to send: any field may be left out. */
@@ -20,7 +20,9 @@ export const decode = <T>(type: string, bytes: Buffer) => read(root.lookupType(t
 
 /** The space for an append's other fields. A topic's name has at most 249 characters. */
 export const HEADROOM_BYTES = 384;
-/** Field 15 of `AppendRequest`, which is length-delimited. */
+const APPEND = root.lookupType('weirlog.v1.ProduceAppend');
+/** `ProduceRequest.append` and `ProduceAppend.batch`, which are length-delimited. */
+const APPEND_TAG = (2 << 3) | 2;
 const BATCH_TAG = (15 << 3) | 2;
 const withHeadroom = new WeakSet<Buffer>();
 
@@ -31,16 +33,21 @@ export function afterHeadroom(buffer: Buffer, end: number): Buffer {
   return batch;
 }
 
-function write(type: Type, message: object & { batch?: Buffer }): Buffer {
-  const { batch } = message;
+const encode = (type: Type, message: object) => type.encode(type.fromObject(message));
+
+function write(type: Type, message: Request<'ProducerService/Produce'>): Buffer {
+  const batch = message.append?.batch;
   if (batch && withHeadroom.has(batch)) {
-    const head = type.encode(type.fromObject({ ...message, batch: undefined })).uint32(BATCH_TAG).uint32(batch.length).finish();
-    if (head.length > HEADROOM_BYTES) return Buffer.concat([head, batch]);
-    const whole = Buffer.from(batch.buffer, batch.byteOffset - head.length, head.length + batch.length);
-    whole.set(head);
+    const fields = encode(APPEND, { ...message.append, batch: undefined }).uint32(BATCH_TAG).uint32(batch.length).finish();
+    const prefix = Writer.create().uint32(APPEND_TAG).uint32(fields.length + batch.length).finish();
+    const headBytes = prefix.length + fields.length;
+    if (headBytes > HEADROOM_BYTES) return Buffer.concat([prefix, fields, batch]);
+    const whole = Buffer.from(batch.buffer, batch.byteOffset - headBytes, headBytes + batch.length);
+    whole.set(prefix);
+    whole.set(fields, prefix.length);
     return whole;
   }
-  return type.encode(type.fromObject(message)).finish() as Buffer;
+  return encode(type, message).finish() as Buffer;
 }
 
 /** Returns the path, serializer and deserializer that gRPC needs for a method. */
@@ -50,7 +57,7 @@ export function codec<M extends Method>(method: M) {
     root.lookupService(`weirlog.v1.${service}`).methods[name];
   return [
     `/weirlog.v1.${method}`,
-    (message: Request<M>) => write(request!, message),
+    (message: Request<M>) => write(request!, message as object),
     (bytes: Buffer) => read(response!, bytes) as Response<M>,
   ] as const;
 }

@@ -14,6 +14,7 @@ test('a token function that fails for a moment fails no record', async (t) => {
   const producer = connect(t, broker.address, { token: () => (faults.shift() ?? (() => 'token'))() }).producer();
   for (const fault of [unavailable, unavailable, () => '', () => undefined]) {
     faults.push(fault);
+    broker.disconnect(); // An open stream needs no token.
     await Promise.all(numbers(100).map((value) => producer.send('t', { value })));
   }
   assert.deepEqual([broker.records, faults], [400, []]);

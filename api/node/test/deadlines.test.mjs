@@ -53,7 +53,7 @@ test('one Ctrl-C ends a program whose broker is down', prompt, async (t) => {
     const sent = producer.send('t', { value: 'v' }).catch(({ name }) => console.log(name));
     await Promise.all([sent, client.work('q', () => {}, { signal })]);
     await client.close();`);
-  broker.methods.Append = () => {
+  broker.append = () => {
     broker.stop();
     child.kill('SIGINT');
   };

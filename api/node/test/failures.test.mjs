@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import { fromProblem, isTransient } from '../dist/problems.js';
 import { certificates, needsOpenssl } from './certificates.mjs';
-import { FakeBroker, refuse, refuseAsProxy, writeOne } from './fake-broker.mjs';
+import { FakeBroker, notAppended, refuse, refuseAsProxy, writeOne } from './fake-broker.mjs';
 import { connect, numbers } from './support.mjs';
 
 const { situations, statuses, reasons } = JSON.parse(readFileSync(new URL('../../conformance/failures.json', import.meta.url)));
@@ -84,14 +84,14 @@ test('reasons are retried as the table says', () => {
   }
 });
 
-test('a producer shrinks its batches to the limit of a proxy', async (t) => {
+test('a producer shrinks its batches to the limit of a topic', async (t) => {
   const broker = await FakeBroker.start(t);
-  const { Append } = broker.methods;
+  const { append } = broker;
   let refusals = 0;
-  broker.methods.Append = (request, stream) => {
-    if (request.batch.length < 200_000) return Append(request);
+  broker.append = (request) => {
+    if (request.batch.length < 200_000) return append(request);
     refusals++;
-    refuseAsProxy(stream, 413);
+    return notAppended({ reason: 'BATCH_TOO_LARGE' });
   };
   const producer = connect(t, broker.address).producer({ batchBytes: 512 << 10, deliveryTimeoutMs: 30_000 });
   const send = (bytes) => producer.send('t', { value: Buffer.alloc(bytes), partition: 0 });

@@ -1,7 +1,7 @@
 // A forbidden topic differs from a missing one, although the metadata leaves out both.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { FakeBroker, NOT_ALLOWED, refuse, refuseAsProxy } from './fake-broker.mjs';
+import { FakeBroker, NOT_ALLOWED, notAppended, refuse, refuseAsProxy } from './fake-broker.mjs';
 import { connect } from './support.mjs';
 
 const REFUSED = { name: 'AccessError', reason: 'NOT_ALLOWED', outcome: 'NOT_APPENDED' };
@@ -31,11 +31,14 @@ describe('rights', { concurrency: true, timeout: 30_000 }, () => {
   test('a refused producer id or append fails no later record', async (t) => {
     const { broker, send } = await start(t);
     broker.forbidden.clear();
-    for (const [offset, method] of ['InitProducer', 'Append'].entries()) {
-      const allowed = broker.methods[method];
-      broker.methods[method] = (_, stream) => refuse(stream, NOT_ALLOWED);
+    for (const [offset, [owner, method, refusal]] of [
+      [broker.methods, 'InitProducer', (_, stream) => refuse(stream, NOT_ALLOWED)],
+      [broker, 'append', () => notAppended(NOT_ALLOWED)],
+    ].entries()) {
+      const allowed = owner[method];
+      owner[method] = refusal;
       await assert.rejects(send(), REFUSED);
-      broker.methods[method] = allowed;
+      owner[method] = allowed;
       assert.equal((await send()).offset, offset);
     }
   });

@@ -70,21 +70,21 @@ function faultyCluster(seed, log) {
     sequence += values.length;
     return log.push(...values) - values.length;
   };
-  const call = async (_, { batch }) => {
+  const append = async ({ batch }) => {
     if (chance(30)) late.splice(0).forEach(store);
     if (chance(5)) sequence = 0;
     if (chance(10)) throw failure('NOT_ENOUGH_REPLICAS', '');
     const result = chance(10) ? void late.push(Buffer.from(batch)) : store(batch);
     if (result === undefined || chance(10)) throw failure('TIMED_OUT', '', { outcome: 'UNKNOWN' });
     if (result instanceof Error) throw result;
-    return { results: [{ appended: { baseOffset: result } }] };
+    return { appended: { baseOffset: result } };
   };
   return {
     counters: new Counters(),
     sites: { site: 0 },
     leaders: async () => ({ topicId: Buffer.alloc(16), partitions: [{ partition: 0 }] }),
     call: async (_, { producerEpoch = -1 }) => ({ producerId: '7', producerEpoch: producerEpoch + 1 }),
-    retry: (attempt, limits) => attempt({ call }, limits),
+    retry: (attempt, limits) => attempt({ append }, limits),
   };
 }
 

@@ -109,8 +109,11 @@ class ScriptedCluster {
       this.#tell(watch);
     });
     serve('ProducerService', 'InitProducer', 'unary', (_, answer) => answer(null, { producerId: 1 }));
-    serve('ProducerService', 'Append', 'unary', (_, answer) => answer(null, {
-      results: [{ appended: { baseOffset: this.appendedAt.push(id) - 1 }, leader: this.#broker(this.leader) }],
+    const append = () => ({ appended: { baseOffset: this.appendedAt.push(id) - 1 }, leader: this.#broker(this.leader) });
+    serve('ProducerService', 'Append', 'unary', (_, answer) => answer(null, { results: [append()] }));
+    serve('ProducerService', 'Produce', 'bidi', (call) => call.on('end', () => call.end()).on('data', (request) => {
+      if (request.initial) call.write({ initial: { brokerId: id, maxInFlightAppends: 256, maxRequestBytes: 1 << 20 } });
+      else call.write({ result: { correlationId: request.append.correlationId, ...append() } });
     }));
     serve('ConsumerService', 'ListOffsets', 'unary', ({ request }, answer) => answer(null, {
       offsets: [this.leader === undefined ? { problem: { reason: 'ERROR_REASON_NO_LEADER' } } : { offset: this.#end(request) }],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { Sites, toReport } from '../dist/sites.js';
-import { FakeBroker, refuse, writeOne } from './fake-broker.mjs';
+import { FakeBroker, notAppended, refuse, writeOne } from './fake-broker.mjs';
 import { connect } from './support.mjs';
 
 const NOT_PRIMARY = { code: 9, reason: 'POLICY_VIOLATION', metadata: { not_primary: 'true' } };
@@ -32,10 +32,10 @@ test('refused records go to the new primary in their order, with a producer id o
   const sent = [];
   let asked = 0;
   west.methods.InitProducer = () => ({ producerId: ++asked });
-  east.methods.Append = (_, stream) => {
+  east.append = () => {
     if (sent.length < 3) sent.push(send());
     else west.site = 'PRIMARY/1/east';
-    refuse(stream, NOT_PRIMARY);
+    return notAppended(NOT_PRIMARY);
   };
   sent.push(send());
   await sent[0];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { brokerTest, numbers } from './support.mjs';
+import { brokerTest, eventually, numbers } from './support.mjs';
 
 const TOO_LARGE = { name: 'RecordTooLargeError', outcome: 'NOT_APPENDED' };
 const SMALL = { configs: { 'max.message.bytes': 2000 } };
@@ -81,6 +81,17 @@ brokerTest('write stores all records or none', { ...SMALL, partitions: 2 }, asyn
   let texts = [];
   while (texts.length < 3) texts = await read({ committedOnly: true });
   assert.deepEqual(texts.sort(), ['a', 'b', 'c']);
+});
+
+brokerTest('after the first, a put or write to one topic needs no transaction', {}, async ({ client, topic, read }) => {
+  const write = async (value) => (await client.write([{ topic, value }]))[0].offset;
+  await write('a');
+  // The first transaction's marker precedes whatever follows a read of its record.
+  await eventually(async () => (await read()).length === 1);
+  const offset = await write('b');
+  await client.queues.put(topic, [{ value: 'c' }, { value: 'd' }]);
+  assert.equal(await write('e'), offset + 3);
+  assert.deepEqual(await read(), ['a', 'b', 'c', 'd', 'e']);
 });
 
 brokerTest('topics are listed, described and altered', SMALL, async ({ client, topic }) => {
