@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. No disk is used and no other lock is taken under the lock.
 final class FreshWrites {
     /// Above this size the copy costs more than the system calls that it saves.
-    static final int WRITE_BYTES_MAX = Journal.APPEND_BYTES_MAX;
+    static final int WRITE_BYTES_MAX = 32 << 10;
     /// A reader that is further behind reads enough at once to be worth a read of the file.
     static final int BYTES_MAX = 128 << 10;
 

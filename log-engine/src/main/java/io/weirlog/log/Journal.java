@@ -33,12 +33,13 @@ public final class Journal implements Closeable {
     public static final String FILE = "journal";
 
     /// A log with more unsynced bytes syncs its own files, because writing them twice costs more than it saves.
-    public static final int APPEND_BYTES_MAX = 32 << 10;
+    /// Kafka's producer keeps up to 80 KiB of a partition in flight by default.
+    public static final int APPEND_BYTES_MAX = 128 << 10;
     /// The minimum number of logs for which one sync of the whole file system is worthwhile.
     static final int SHARING_LOGS_MIN = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-    private static final int WRITE_BYTES_MAX = 512 << 10;
+    private static final int WRITE_BYTES_MAX = 1 << 20;
 
     private final Storage storage;
     private final Path folder;
@@ -46,6 +47,9 @@ public final class Journal implements Closeable {
     private final Executor checkpoints;
     private final int halfBytes;
     private final JournalBlocks blocks;
+    /// Holds one log's bytes on their way into the blocks.
+    private final ByteBuffer staging = ByteBuffer.allocateDirect(APPEND_BYTES_MAX);
+
     private Storage.@Nullable FileSystemSync fileSystem;
     /// Guarded by this journal's lock, under which no other is taken.
     private final Map<JournalMember, Waiter> members = new LinkedHashMap<>();
@@ -216,7 +220,7 @@ public final class Journal implements Closeable {
         usedBytes = start + bytes.remaining();
         dirtyBytes = Math.max(dirtyBytes, halfStart + usedBytes);
         try {
-            file.write((long) halfStart + start, bytes);
+            file.writeUncached((long) halfStart + start, bytes);
             file.syncData();
             return true;
         } catch (IOException e) {
@@ -265,6 +269,10 @@ public final class Journal implements Closeable {
     boolean stage(TopicPartition id, JournalBlocks.Entry entry) {
         firstOffsets.merge(id, entry.syncedOffset(), Math::min);
         return blocks.add(entry);
+    }
+
+    ByteBuffer staging(int bytes) {
+        return staging.clear().limit(bytes);
     }
 
     long nextKey() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// entries whose key file exists are replayed. The log syncs its segment and deletes the file before it changes any
 /// written byte. So no entry can undo a truncation, compaction or repair, or reach another log of the same name (L8).
 ///
-/// The lock of the log's [LogSyncer] guards all changes.
+/// The lock of the log's [LogSyncer] guards all changes. [#checkpoint] makes none.
 final class JournalMember {
     private static final String PREFIX = Journal.FILE + ".";
     private static final Pattern KEY_FILE = Pattern.compile(Pattern.quote(PREFIX) + "[0-9a-f]{16}");
@@ -61,9 +61,9 @@ final class JournalMember {
         if (sizeBytes > Journal.APPEND_BYTES_MAX || !segment.retain()) {
             return false;
         }
-        var chunk = ChunkPool.DIRECT.take();
+        var chunk = journal.staging(sizeBytes);
         try {
-            if (!segment.fresh().read(position, chunk.clear().limit(sizeBytes))) {
+            if (!segment.fresh().read(position, chunk)) {
                 segment.reader().read(position, chunk);
             }
             var entry = new JournalBlocks.Entry(name, key, segment.baseOffset(), syncedOffset, position, chunk.flip());
@@ -76,7 +76,7 @@ final class JournalMember {
         } catch (IOException e) {
             return false; // The caller syncs the segment instead, which needs no read.
         } finally {
-            ChunkPool.DIRECT.giveBack(chunk);
+
             segment.release();
         }
     }
@@ -102,15 +102,11 @@ final class JournalMember {
 
     /// See [LogSyncer#checkpoint]. A failed write of later bytes does not prevent it. A failed sync does, because
     /// the journal may then have the only copy, whatever later syncs return (L6).
-    void checkpoint(long end, boolean isSynced) throws IOException {
+    void checkpoint(boolean isSynced) throws IOException {
         if (state.hasSyncFailed()) {
             throw new IOException("a sync of " + context.directory() + " has failed");
         }
-        if (isSynced) {
-            filesSynced(end);
-            return;
-        }
-        var segment = unsynced;
+        var segment = isSynced ? null : unsynced;
         if (segment != null && segment.retain()) {
             try {
                 segment.writer().syncData();
@@ -120,7 +116,6 @@ final class JournalMember {
                 segment.release();
             }
         }
-        unsynced = null;
     }
 
     /// Deletes the key file, without syncing its directory. Call [#checkpoint] first.

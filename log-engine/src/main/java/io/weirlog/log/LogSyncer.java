@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,8 @@ final class LogSyncer {
     private volatile long abortedEnd;
     /// Guarded by the lock.
     private @Nullable JournalMember member;
+    /// Held while a checkpoint syncs the segment. Taken only under the lock.
+    private final ReentrantLock checkpointing = new ReentrantLock();
 
     /// The log state that a pending sync of the file system or the journal will make durable.
     record Covered(
@@ -159,6 +162,7 @@ final class LogSyncer {
     ///
     /// @return everything before this offset is durable, at least what was in the log at the time of the call
     synchronized Offset sync() throws IOException {
+        awaitCheckpoint();
         state.checkWritable();
         var view = state.view();
         if (isDurable(view)) {
@@ -251,6 +255,7 @@ final class LogSyncer {
     ///
     /// @return as [#sync]
     synchronized Offset endShared(Covered covered) throws IOException {
+        awaitCheckpoint();
         try {
             state.checkWritable();
             if (covered.cuts() != cuts) {
@@ -365,13 +370,37 @@ final class LogSyncer {
     }
 
     /// Makes the log's own files durable before `end`, so that its journal entries up to there can be overwritten.
+    /// The journal goes on taking the log's appends meanwhile.
     ///
     /// @param isSynced whether a sync of the whole file system has covered them
-    synchronized void checkpoint(JournalMember due, long end, boolean isSynced) throws IOException {
-        if (due.equals(member)) {
-            due.checkpoint(end, isSynced);
-            syncedOffsetFile.raiseTo(end);
+    void checkpoint(JournalMember due, long end, boolean isSynced) throws IOException {
+        long syncedEnd;
+        synchronized (this) {
+            if (!due.equals(member)) {
+                return;
+            }
+            syncedEnd = isSynced ? end : due.journaledEnd();
+            checkpointing.lock();
         }
+        try {
+            due.checkpoint(isSynced);
+        } finally {
+            checkpointing.unlock();
+        }
+        synchronized (this) {
+            if (due.equals(member)) {
+                due.filesSynced(syncedEnd);
+                syncedOffsetFile.raiseTo(end);
+            }
+        }
+    }
+
+    /// Must precede any other sync of a segment, and the closing of its file. The kernel reports a failure to only one
+    /// of two concurrent syncs (L6). Requires the lock, so no further checkpoint begins.
+    @SuppressWarnings("LockNotBeforeTry") // The lock is only a barrier here.
+    private void awaitCheckpoint() {
+        checkpointing.lock();
+        checkpointing.unlock();
     }
 
     /// Syncs a segment before this offset whose newest bytes are durable only in the journal. A replay would not reach
@@ -451,6 +480,8 @@ final class LogSyncer {
 
     /// Syncs all files at a clean shutdown, after the active segment's indexes were completed.
     synchronized void closeClean() throws IOException {
+        awaitCheckpoint();
+        state.checkNotPoisoned();
         var view = state.view();
         try {
             syncFiles(view);

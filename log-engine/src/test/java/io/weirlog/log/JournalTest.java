@@ -249,6 +249,25 @@ class JournalTest {
         assertEquals(count == 2 ? 0 : 1, disk.faults().calls(Operation.SYNC_FILE_SYSTEM));
     }
 
+    @Test
+    void aLogGoesOnInTheJournalDuringItsCheckpoint() throws IOException {
+        while (checkpoints.isEmpty()) {
+            journal(1);
+        }
+        var isDuring = new AtomicBoolean(true);
+        disk.faults().onBoundary(_ -> {
+            if (isDuring.getAndSet(false)) {
+                assertFalse(Thread.holdsLock(log.syncer()), "the journal's thread would wait for this sync");
+                assertDoesNotThrow(() -> journal(1));
+            }
+        });
+        checkpoints.remove().run();
+        assertFalse(isDuring.get());
+        assertEquals(List.of(), failed);
+        fill(1);
+        assertSurvive(List.of(log));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, Journal.SHARING_LOGS_MIN})
     void aFailedCheckpointKeepsTheJournal(int count) throws IOException {

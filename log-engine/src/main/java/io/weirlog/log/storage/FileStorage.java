@@ -23,6 +23,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +62,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void readUncached(Path file, long position, ByteBuffer target) throws IOException {
-        if (!DirectReads.read(file, position, target)) {
+        if (!DirectIo.read(file, position, target)) {
             Storage.super.readUncached(file, position, target);
         }
     }
@@ -280,6 +281,9 @@ public final class FileStorage implements Storage {
         private final FileChannel channel;
         /// The channel's position. Tracking it saves a seek for each sequential write.
         private long channelAt;
+        /// Opened for the first write past the page cache.
+        private @Nullable FileChannel direct;
+        private boolean mayGoDirect = true;
 
         ChannelWriter(Path file, FileChannel channel) {
             this.file = file;
@@ -324,6 +328,17 @@ public final class FileStorage implements Storage {
         }
 
         @Override
+        public void writeUncached(long position, ByteBuffer source) throws IOException {
+            if (direct == null && mayGoDirect) {
+                direct = DirectIo.open(file, WRITE);
+            }
+            var start = source.position();
+            var open = direct;
+            mayGoDirect = mayGoDirect && open != null && DirectIo.transfer(file, () -> open.write(source, position));
+            write(position + source.position() - start, source);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             channel.truncate(sizeBytes);
             channelAt = Math.min(channelAt, sizeBytes);
@@ -348,7 +363,9 @@ public final class FileStorage implements Storage {
 
         @Override
         public void close() throws IOException {
-            channel.close();
+            try (var _ = direct) {
+                channel.close();
+            }
         }
     }
 }

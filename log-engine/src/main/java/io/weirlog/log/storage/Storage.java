@@ -199,6 +199,12 @@ public interface Storage {
         /// Makes all bytes and the size durable.
         void syncData() throws IOException;
 
+        /// As [#write(long, ByteBuffer)] for whole blocks, but past the page cache if possible. That needs a direct
+        /// buffer whose address is aligned like the blocks. The bytes still need [#syncData].
+        default void writeUncached(long position, ByteBuffer source) throws IOException {
+            write(position, source);
+        }
+
         void truncate(long sizeBytes) throws IOException;
 
         /// The first `sizeBytes` of the file as writable memory until the arena is closed; extends the file by

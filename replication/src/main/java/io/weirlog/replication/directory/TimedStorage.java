@@ -242,6 +242,11 @@ public final class TimedStorage extends ForwardingStorage {
         }
 
         @Override
+        public void writeUncached(long position, ByteBuffer source) throws IOException {
+            timed(watch, noted(source.remaining()), () -> file.writeUncached(position, source));
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             timed(watch, 0, () -> file.truncate(sizeBytes));
         }

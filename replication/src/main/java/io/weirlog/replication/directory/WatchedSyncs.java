@@ -94,6 +94,11 @@ public final class WatchedSyncs extends ForwardingStorage {
         }
 
         @Override
+        public void writeUncached(long position, ByteBuffer source) throws IOException {
+            file.writeUncached(position, source);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             file.truncate(sizeBytes);
         }

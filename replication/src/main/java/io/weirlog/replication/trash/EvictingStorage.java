@@ -160,6 +160,12 @@ public final class EvictingStorage extends ForwardingStorage {
         }
 
         @Override
+        public void writeUncached(long position, ByteBuffer source) throws IOException {
+            var start = source.position();
+            run(path, () -> file.writeUncached(position, source.position(start)));
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             file.truncate(sizeBytes);
         }
