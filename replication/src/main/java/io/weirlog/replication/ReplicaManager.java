@@ -72,7 +72,7 @@ public final class ReplicaManager implements AutoCloseable {
                 clock,
                 transport,
                 controller,
-                config.dataDirectories().size() == 1 ? ThreadedExecution.HANDING_OVER : ThreadedExecution.SEPARATE);
+                new ThreadedExecution(config.dataDirectories().size()));
     }
 
     /// @param transport connects to the leaders of the partitions that this broker follows

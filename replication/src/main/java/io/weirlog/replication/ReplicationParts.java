@@ -99,7 +99,6 @@ final class ReplicationParts {
         var windows = new WindowMemory(execution.heapBytes());
         this.services = new HostServices(
                 self,
-                config.shards(),
                 clock,
                 disks.syncer,
                 transport,

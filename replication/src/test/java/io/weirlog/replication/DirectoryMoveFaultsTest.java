@@ -66,7 +66,7 @@ class DirectoryMoveFaultsTest {
     }
 
     private static ReplicaManager start(Storage disk, int epoch) throws Exception {
-        return start(disk, epoch, ThreadedExecution.SEPARATE);
+        return start(disk, epoch, new ThreadedExecution(2));
     }
 
     private static ReplicaManager start(Storage disk, int epoch, Execution execution) throws Exception {
@@ -253,7 +253,7 @@ class DirectoryMoveFaultsTest {
         var waiting = new ConcurrentLinkedQueue<Runnable>();
         var pauses = new ConcurrentLinkedQueue<Long>();
         var execution = proxy(Execution.class, (_, method, arguments) -> switch (method.invoke(
-                ThreadedExecution.SEPARATE, arguments)) {
+                new ThreadedExecution(2), arguments)) {
             case Execution.Pool pool
             when arguments[0] == Execution.Job.DISK_WAIT ->
                 proxy(

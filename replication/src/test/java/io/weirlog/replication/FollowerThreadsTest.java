@@ -7,6 +7,7 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.common.Durability;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicPartition;
+import io.weirlog.log.Journal;
 import io.weirlog.log.LogConfig;
 import io.weirlog.replication.core.FollowerMessage;
 import io.weirlog.replication.core.LeaderMessage;
@@ -46,7 +47,7 @@ class FollowerThreadsTest {
                 follower.send(new FromLeader(id, accepted, 0, () -> {}));
                 // A disk thread writes the first batch, which begins the epoch.
                 for (var offset = 0; offset < 4; offset++) {
-                    var batch = LoneFollower.batch(offset, 64 << 10);
+                    var batch = LoneFollower.batch(offset, Journal.APPEND_BYTES_MAX);
                     var writer = new CompletableFuture<Thread>();
                     var message = new FromLeader(
                             id,

@@ -55,8 +55,8 @@ class OpenFileLimitPartitionsTest {
         setup.execution = Optional.of(proxy(
                 Execution.class,
                 (_, method, arguments) -> method.getName().equals("onDisk")
-                        ? ThreadedExecution.SEPARATE
-                        : method.invoke(ThreadedExecution.SEPARATE, arguments)));
+                        ? new ThreadedExecution(2)
+                        : method.invoke(new ThreadedExecution(2), arguments)));
         partitions = setup.open();
         assign(ID, 4);
         assertTrue(partitions.assignments().awaitOpen(List.of(ID), 20_000));

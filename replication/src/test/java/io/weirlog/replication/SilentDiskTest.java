@@ -139,7 +139,7 @@ class SilentDiskTest {
                             Acks.ALL,
                             deadlineNanos,
                             _ -> answering.complete(Thread.currentThread().getName())));
-            return answering.get(20, TimeUnit.SECONDS).startsWith("weirlog-sync-");
+            return answering.get(20, TimeUnit.SECONDS).matches("weirlog-(sync-.*|journal)");
         });
     }
 

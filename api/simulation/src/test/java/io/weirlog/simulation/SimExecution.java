@@ -135,7 +135,7 @@ final class SimExecution implements Execution {
         private long delay() {
             return switch (job) {
                 case STREAM -> micros(random.nextInt(50) == 0 ? 5_000 : 50);
-                case SYNC -> life.syncMicros();
+                case SYNC, JOURNAL -> life.syncMicros();
                 case RECOVERY, DISK_WAIT -> micros(random.nextInt(5) == 0 ? 100_000 : 3_000);
             };
         }

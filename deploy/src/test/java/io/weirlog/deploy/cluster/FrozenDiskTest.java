@@ -16,9 +16,15 @@ import io.weirlog.common.BrokerId;
 import io.weirlog.deploy.Needs;
 import io.weirlog.deploy.Networks;
 import io.weirlog.deploy.Tool;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +32,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +58,7 @@ class FrozenDiskTest {
     private static final int NODES = 3;
     private static final int PARTITIONS = 6;
     private static final int HTTP_PORT = 7180;
+    private static final int KAFKA_PORT = 9092;
     private static final long PAUSE_MILLIS_MAX = 10_000;
 
     @TempDir
@@ -63,7 +78,7 @@ class FrozenDiskTest {
                 NODES,
                 id -> "127.91." + network + "." + id,
                 id -> disks.get(id - 1).prefix(),
-                List.of("http.port=" + HTTP_PORT));
+                List.of("http.port=" + HTTP_PORT, "kafka.port=" + KAFKA_PORT));
         client = servers.client();
         producer = client.producer();
         for (var id = 1; id <= NODES; id++) {
@@ -92,6 +107,54 @@ class FrozenDiskTest {
             System.out.println(servers.output());
             throw e;
         }
+    }
+
+    /// Connections share the network threads, so a thread that wrote a batch would stall its other connections.
+    @Test
+    void everyKafkaConnectionGetsMetadata() throws Exception {
+        awaitHealthy();
+        var id = servers.activeController() % NODES + 1;
+        assertTrue(leads(id));
+        var connections = new ArrayList<Socket>();
+        var config = Map.<String, Object>of("bootstrap.servers", servers.host(id) + ":" + KAFKA_PORT);
+        var writer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            for (var i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
+                connections.add(new Socket(servers.host(id), KAFKA_PORT));
+            }
+            sendToAll(writer);
+            writer.flush();
+            disks.get(id - 1).freeze();
+            sendToAll(writer);
+            await("node " + id + " is not ready", () -> readiness(id) == HttpURLConnection.HTTP_UNAVAILABLE);
+            for (var connection : connections) {
+                assertTrue(metadata(connection).topicsByError(Errors.NONE).contains(TOPIC));
+            }
+        } finally {
+            writer.close(Duration.ZERO);
+            for (var connection : connections) {
+                connection.close();
+            }
+        }
+    }
+
+    private static void sendToAll(KafkaProducer<String, String> writer) {
+        for (var partition = 0; partition < PARTITIONS; partition++) {
+            var _ = writer.send(
+                    new org.apache.kafka.clients.producer.ProducerRecord<>(TOPIC, partition, "key", "small"));
+        }
+    }
+
+    private static MetadataResponse metadata(Socket connection) throws IOException {
+        var request = MetadataRequest.Builder.allTopics().build();
+        var header = new RequestHeader(request.apiKey(), request.version(), "reader", 1);
+        var bytes = Utils.toArray(request.serializeWithHeader(header));
+        var out = new DataOutputStream(connection.getOutputStream());
+        out.writeInt(bytes.length);
+        out.write(bytes);
+        connection.setSoTimeout(20_000);
+        var in = new DataInputStream(connection.getInputStream());
+        return (MetadataResponse) AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
     }
 
     private void freezeEachRole() throws Exception {

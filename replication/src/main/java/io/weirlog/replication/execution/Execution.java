@@ -20,6 +20,8 @@ public interface Execution {
         STREAM,
         /// Brings logs to stable storage.
         SYNC,
+        /// Syncs a disk's journal, on one thread. That thread also runs short turns of the disk's owners.
+        JOURNAL,
         /// Opens and recovers existing logs.
         RECOVERY,
         /// Waits for the disk several times for each log: creating, promoting and deleting them.

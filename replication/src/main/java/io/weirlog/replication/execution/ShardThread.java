@@ -8,11 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one owner's turns: on the thread that submitted the work if that has time ([CallerRunsExecutor]), and otherwise
-/// on a dedicated thread, which parks while idle.
+/// Runs one owner's turns. A thread of the owner's disk that submits work runs the turn itself if it has time
+/// ([CallerRunsExecutor]), and a network thread offers it to the [JournalThread]. All other turns run on a dedicated
+/// thread, which parks while idle.
 ///
 /// A thread must hold the token to run a turn. After releasing it, the thread checks for new work, because threads that
 /// failed to get the token rely on that.
@@ -26,11 +28,15 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
 
     private final Execution.Turns turns;
     private final BooleanSupplier callerMayTurn;
+    private final Predicate<CallerRunsExecutor.Task> journalTakes;
+    private final Runnable offer = this::offerToJournal;
     private final Thread thread;
     /// The token: set while a thread runs a turn, and permanently once the owner has closed or died.
     private final AtomicBoolean taken = new AtomicBoolean();
 
     private volatile boolean hasDeadlines;
+    /// Whether a network thread has brought work since the last tick.
+    private volatile boolean wasOffered;
     private volatile boolean ticking;
     private volatile boolean parked;
     private volatile boolean closing;
@@ -39,7 +45,13 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
     private boolean tookTurn;
 
     /// @param callerMayTurn whether the current thread may run turns for the work that it submits
-    ShardThread(Execution.Turns turns, ThreadFactory threads, BooleanSupplier callerMayTurn) {
+    /// @param journalTakes see [JournalThread#offer]
+    ShardThread(
+            Execution.Turns turns,
+            ThreadFactory threads,
+            BooleanSupplier callerMayTurn,
+            Predicate<CallerRunsExecutor.Task> journalTakes) {
+        this.journalTakes = journalTakes;
         this.turns = turns;
         this.callerMayTurn = callerMayTurn;
         this.thread = threads.newThread(this::run);
@@ -48,7 +60,19 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
 
     @Override
     public void wake() {
-        if (!callerMayTurn.getAsBoolean() || !CallerRunsExecutor.takeOnce(this)) {
+        // A thread of another disk may hang before it gets to its deferred tasks.
+        var isDeferred = callerMayTurn.getAsBoolean()
+                ? CallerRunsExecutor.takeOnce(this)
+                : !DiskAffinity.servesOneOfSeveralDisks() && CallerRunsExecutor.afterwardsOnce(offer);
+        if (!isDeferred) {
+            elsewhere();
+        }
+    }
+
+    /// The dedicated thread must be ticking, so that it takes the turn if the journal's thread gets stuck.
+    private void offerToJournal() {
+        wasOffered = true;
+        if (!ticking || !journalTakes.test(this)) {
             elsewhere();
         }
     }
@@ -102,7 +126,8 @@ final class ShardThread implements Execution.Owner, CallerRunsExecutor.Task {
             if (ownTurn() && !turns.isEmpty()) {
                 continue;
             }
-            idleTicks = hasDeadlines ? 0 : idleTicks + 1;
+            idleTicks = hasDeadlines || wasOffered ? 0 : idleTicks + 1;
+            wasOffered = false;
             park(idleTicks < IDLE_TICKS_MAX);
         }
     }

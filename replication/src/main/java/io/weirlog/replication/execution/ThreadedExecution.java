@@ -4,7 +4,9 @@ import io.weirlog.log.CleanerConfig;
 import io.weirlog.log.LogCleaner;
 import io.weirlog.memory.FixedPool;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,41 +19,54 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs replication on operating system threads.
 public final class ThreadedExecution implements Execution {
-    /// Lets any thread that brings work take the owner's turn ([CallerRunsExecutor]).
-    public static final Execution HANDING_OVER = new ThreadedExecution(true, null);
+    /// Whether the broker has several data directories.
+    private final boolean hasSeveralDisks;
 
-    /// Lets only threads of the owner's own disk take its turns, for brokers with several disks. A turn writes to the
-    /// disk, and may hang with it.
-    public static final Execution SEPARATE = new ThreadedExecution(false, null);
+    private final boolean isOfDisk;
+    private final Map<Path, Execution> disks = new ConcurrentHashMap<>();
+    private volatile @Nullable JournalThread journal;
 
-    private final boolean sharesThreads;
-    private final @Nullable Path disk;
+    /// Creates the execution of one broker.
+    public ThreadedExecution(int dataDirectories) {
+        this(dataDirectories > 1, false);
+    }
 
-    private ThreadedExecution(boolean sharesThreads, @Nullable Path disk) {
-        this.sharesThreads = sharesThreads;
-        this.disk = disk;
+    private ThreadedExecution(boolean hasSeveralDisks, boolean isOfDisk) {
+        this.hasSeveralDisks = hasSeveralDisks;
+        this.isOfDisk = isOfDisk;
     }
 
     @Override
     public Execution onDisk(Path folder) {
-        return sharesThreads ? this : new ThreadedExecution(false, folder);
+        return disks.computeIfAbsent(folder, _ -> new ThreadedExecution(hasSeveralDisks, true));
     }
 
+    /// A turn writes to the disk and may hang with it, so only the threads of that disk take one.
     @Override
     public Owner owner(int number, Turns turns) {
         var threads = Thread.ofPlatform().name("weirlog-shard-" + number).factory();
-        return new ShardThread(turns, DiskAffinity.of(disk, threads), this::mayTakeTurns);
+        return new ShardThread(turns, ofDisk(threads), () -> DiskAffinity.serves(this), this::offerToJournal);
     }
 
-    private boolean mayTakeTurns() {
-        return sharesThreads || (disk != null && DiskAffinity.serves(disk));
+    private boolean offerToJournal(CallerRunsExecutor.Task shard) {
+        var thread = journal;
+        return thread != null && thread.offer(shard);
+    }
+
+    private ThreadFactory ofDisk(ThreadFactory threads) {
+        return isOfDisk ? DiskAffinity.of(this, hasSeveralDisks, threads) : threads;
     }
 
     @Override
     public Pool pool(Job job, int threads) {
+        if (job == Job.JOURNAL) {
+            var thread = new JournalThread(ofDisk(factory(job)));
+            journal = thread;
+            return thread;
+        }
         // Threads of the other pools may wait for shared syncs, which must not happen during an owner's turn.
         var handsOver = job == Job.STREAM || job == Job.SYNC;
-        return new ThreadPool(Executors.newFixedThreadPool(threads, DiskAffinity.of(disk, factory(job))), handsOver);
+        return new ThreadPool(Executors.newFixedThreadPool(threads, ofDisk(factory(job))), handsOver);
     }
 
     private static ThreadFactory factory(Job job) {
@@ -59,6 +74,7 @@ public final class ThreadedExecution implements Execution {
             case STREAM ->
                 Thread.ofPlatform().daemon().name("weirlog-stream-", 0).factory();
             case SYNC -> Thread.ofPlatform().name("weirlog-sync-", 0).factory();
+            case JOURNAL -> Thread.ofPlatform().name("weirlog-journal").factory();
             case RECOVERY -> Thread.ofPlatform().name("weirlog-open-", 0).factory();
             case DISK_WAIT -> DiskWaitThread::new;
         };

@@ -47,10 +47,6 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
     /// truncate before it can apply its leader's deletions.
     private static final long SMALL_TAIL_BYTES = 1 << 20;
 
-    /// From this many shards on, their own threads write large batches. A smaller broker has no processor to spare, so
-    /// the connection's thread writes the bytes while they are in its cache.
-    private static final int HANDOVER_SHARDS_MIN = 3;
-
     private final RoleContext host;
     private final HostServices services;
     private final PublishedView published;
@@ -144,7 +140,7 @@ public final class FollowerRole implements PartitionRole, LeaderLink.User {
 
     @Override
     public void received(FromLeader message, Runnable done) {
-        if (message.bytes() >= Shard.LARGE_BATCH_BYTES && services.shards() >= HANDOVER_SHARDS_MIN) {
+        if (message.bytes() >= Shard.LARGE_BATCH_BYTES) {
             CallerRunsExecutor.without(() -> enqueue(message, done));
         } else {
             enqueue(message, done);

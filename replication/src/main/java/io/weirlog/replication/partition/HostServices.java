@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// @param lagMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
 public record HostServices(
         BrokerId self,
-        int shards,
+
         ReplicationClock clock,
         SyncScheduler syncer,
         ReplicaTransport transport,

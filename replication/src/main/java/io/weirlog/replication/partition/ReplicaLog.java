@@ -64,7 +64,6 @@ final class ReplicaLog {
     Optional<PartitionLog> letGo() {
         var released = current();
         released.ifPresent(closing -> endedAt(closing.keptEndOffset()));
-        hurrySync();
         log = null;
         syncTicket = null;
         return released;
@@ -99,14 +98,6 @@ final class ReplicaLog {
             ticket.request();
         } else {
             ticket.flush();
-        }
-    }
-
-    /// See [SyncScheduler.Ticket#hurry].
-    void hurrySync() {
-        var ticket = syncTicket;
-        if (ticket != null) {
-            ticket.hurry();
         }
     }
 

@@ -313,7 +313,7 @@ final class RoleManager implements RoleContext {
             published.know(ended.highWatermark());
             ended.leaveTo(former);
             role = null;
-            log.hurrySync();
+
             published.lags(Map.of());
             ended.end(cause, message);
         }
@@ -352,7 +352,7 @@ final class RoleManager implements RoleContext {
     public void runOnDisk(PartitionRole asks, String what, LogWork.Step step, Runnable release) {
         var known = host.assignment();
         var openLog = log.current().orElseThrow();
-        log.hurrySync(); // No append arrives during this work, such as a truncation.
+
         work.begin(
                 openLog,
                 what,

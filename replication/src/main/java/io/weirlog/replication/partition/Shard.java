@@ -1,6 +1,7 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.common.InvariantViolation;
+import io.weirlog.log.Journal;
 import io.weirlog.replication.append.AppendCommand;
 import io.weirlog.replication.append.AppendRefusal;
 import io.weirlog.replication.append.UnansweredAppends;
@@ -27,9 +28,8 @@ import org.slf4j.LoggerFactory;
 /// capacity limit, but its sources are bounded: each partition has at most one sync in flight, roles change only with
 /// the metadata, and a leader's messages are limited by credit and by [NewestMoved].
 public final class Shard implements Execution.Turns, AutoCloseable {
-    /// Writing a batch of this size takes longer than waking a thread. The thread that brings it can receive and
-    /// check the next one meanwhile, so one connection uses several processors.
-    static final int LARGE_BATCH_BYTES = 64 << 10;
+    /// A batch of this size skips the journal, so it must not wait for the journal's thread, or keep that busy.
+    static final int LARGE_BATCH_BYTES = Journal.APPEND_BYTES_MAX;
 
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     private static final int APPENDS_A_TURN_MAX = 1024;

@@ -28,8 +28,6 @@ final class DiskSyncs {
     private final int threadCount;
     private final @Nullable DiskJournal journal;
     private final Execution.Pool journalThread;
-    /// Ends the pauses of busy logs. No other work shares it, because a late task would delay answers.
-    private final Execution.Timer timer;
     private boolean journaling;
     /// The number of requests since the journal's last sync began. A log makes one for each write.
     private long writes;
@@ -53,31 +51,16 @@ final class DiskSyncs {
         this.shared = shared;
         this.queue = new SyncQueue(shared, new SyncChoice(threadCount), log -> journal != null && journal.admit(log));
         this.journal = journal;
-        this.journalThread = execution.pool(Execution.Job.SYNC, 1);
+        this.journalThread = execution.pool(Execution.Job.JOURNAL, 1);
         this.nanoTime = nanoTime;
         this.threads = execution.pool(Execution.Job.SYNC, threadCount);
         this.threadCount = threadCount;
-        this.timer = execution.timer();
-        if (journal == null) {
-            queue.stopPacing(); // A flush is due when it is requested.
-        }
     }
 
     /// See [SyncScheduler.Ticket#request].
     synchronized void request(WaitingLog log) {
         writes++;
         queue.add(log);
-        begin();
-    }
-
-    /// See [SyncScheduler.Ticket#hurry].
-    synchronized void hurry(WaitingLog log) {
-        queue.hurry(log);
-        begin();
-    }
-
-    private synchronized void expired(SyncQueue.Pause pause) {
-        queue.expired(pause);
         begin();
     }
 
@@ -144,8 +127,7 @@ final class DiskSyncs {
 
     private synchronized void end(Optional<SyncQueue.Turn> turn, long nanos) {
         underWay--;
-        turn.flatMap(ended -> queue.ended(ended, nanos))
-                .ifPresent(pause -> timer.schedule(() -> expired(pause), pause.millis()));
+        turn.ifPresent(ended -> queue.ended(ended, nanos));
         begin();
     }
 
@@ -172,7 +154,7 @@ final class DiskSyncs {
     /// Completes once all requested syncs have ended.
     synchronized CompletableFuture<@Nullable Void> finish() {
         closing = true;
-        queue.stopPacing();
+
         begin();
         return finished;
     }
@@ -186,7 +168,7 @@ final class DiskSyncs {
 
     /// Must be called after [#finish], whether or not that has completed.
     void close() {
-        timer.stop();
+
         threads.shutdown();
         journalThread.shutdown();
         if (shared == null || !finished.isDone()) {

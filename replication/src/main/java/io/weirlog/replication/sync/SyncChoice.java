@@ -25,11 +25,6 @@ final class SyncChoice {
         return waiting >= SHARING_LOGS_MIN && allNanos * threads <= oneNanos * waiting;
     }
 
-    /// Returns the recent duration of one log's sync.
-    long oneNanos() {
-        return (long) oneNanos;
-    }
-
     void oneTook(long nanos) {
         oneNanos = average(oneNanos, nanos);
         allNanos = Math.max(0, allNanos - FORGETTING * nanos / threads);

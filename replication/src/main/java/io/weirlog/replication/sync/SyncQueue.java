@@ -4,9 +4,7 @@ import io.weirlog.log.PartitionLog;
 import io.weirlog.log.SharedSync;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,22 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Logs that the journal admits wait in a line of their own, so that no sync of a file delays them.
-///
-/// A busy log may pause before it joins the line again ([SyncPace]). It does not after a shared call, which is cheap
-/// only while its logs stay together.
 final class SyncQueue {
     private final @Nullable SharedSync shared;
     private final SyncChoice choice;
     private final ArrayDeque<WaitingLog> waiting = new ArrayDeque<>();
     private final Predicate<PartitionLog> journalAdmits;
     private final List<WaitingLog> forJournal = new ArrayList<>();
-    private final Map<WaitingLog, Pause> paused = new LinkedHashMap<>();
-    private long pauses;
-    private boolean pacing = true;
     private boolean sharing;
-
-    /// @param number tells this pause from the log's later ones
-    record Pause(WaitingLog log, long millis, long number) {}
 
     /// A sync thread's next unit of work.
     sealed interface Turn {
@@ -60,34 +49,6 @@ final class SyncQueue {
 
     void add(WaitingLog log) {
         if (log.ask()) {
-            enqueue(log);
-        } else if (!log.gainsByPause()) {
-            resume(log);
-        }
-    }
-
-    /// Ends the log's pause, or prevents the one after its running sync.
-    void hurry(WaitingLog log) {
-        log.hurry();
-        resume(log);
-    }
-
-    /// Ends a pause whose time is over, unless it has ended early.
-    void expired(Pause pause) {
-        if (paused.remove(pause.log(), pause)) {
-            enqueue(pause.log());
-        }
-    }
-
-    /// Ends all pauses, and begins no more.
-    void stopPacing() {
-        pacing = false;
-        paused.keySet().forEach(this::enqueue);
-        paused.clear();
-    }
-
-    private void resume(WaitingLog log) {
-        if (paused.remove(log) != null) {
             enqueue(log);
         }
     }
@@ -139,14 +100,11 @@ final class SyncQueue {
     }
 
     /// @param nanos the turn's duration
-    /// @return the pause that begins now, for which the caller must call [#expired] in time
-    Optional<Pause> ended(Turn turn, long nanos) {
+    void ended(Turn turn, long nanos) {
         switch (turn) {
             case Turn.One(var log) -> {
                 choice.oneTook(nanos);
-                if (log.ends()) {
-                    return pauseOrEnqueue(log);
-                }
+                ended(log);
             }
             case Turn.All(var logs, var _) -> {
                 sharing = false;
@@ -154,18 +112,6 @@ final class SyncQueue {
                 logs.forEach(this::ended);
             }
         }
-        return Optional.empty();
-    }
-
-    private Optional<Pause> pauseOrEnqueue(WaitingLog log) {
-        var millis = SyncPace.pauseMillis(choice.oneNanos());
-        if (!pacing || millis == 0 || !log.gainsByPause()) {
-            enqueue(log);
-            return Optional.empty();
-        }
-        var pause = new Pause(log, millis, pauses++);
-        paused.put(log, pause);
-        return Optional.of(pause);
     }
 
     private void ended(WaitingLog log) {

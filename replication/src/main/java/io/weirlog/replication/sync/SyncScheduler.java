@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each data directory has its own threads ([DiskSyncs]). If few logs wait, they are synced individually and in
 /// parallel. If many wait, one call serves all ([SharedSync]), and later arrivals wait for the next call. Small appends
-/// go to the directory's journal instead, once it has one ([DiskJournal]). A log with a stream of large appends pauses
-/// briefly between its syncs ([SyncPace]).
+/// go to the directory's journal instead, once it has one ([DiskJournal]).
 ///
 /// Syncs that nobody waits for have a thread of their own. One of them may write out a whole segment of a topic with
 /// `durability=page-cache`, and acknowledgements of other topics must not wait behind it.
@@ -63,11 +62,6 @@ public final class SyncScheduler implements AutoCloseable {
         /// Requests a sync of everything appended before this call. Further requests before it begins cost nothing.
         public void request() {
             awaited.request();
-        }
-
-        /// Lets a sync that was requested begin without a pause, because no more appends are expected.
-        public void hurry() {
-            awaited.syncs().hurry(awaited.log());
         }
 
         /// As [#request], for a background flush that no acknowledgement waits for.

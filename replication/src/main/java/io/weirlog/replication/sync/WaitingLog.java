@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// waits  its turn comes  syncs
 /// syncs  asked for       again: the sync may not cover what has been appended since it began
 ///        it has ended    idle
-/// again  it has ended    waits, perhaps after a pause outside the line ([SyncPace])
+/// again  it has ended    waits
 /// ```
 ///
 /// So a request during a log's sync does not occupy a second thread, which could only wait for the same disk.
@@ -24,15 +24,6 @@ final class WaitingLog implements SharedSync.Waiter {
     private final Consumer<IOException> failed;
     /// Changed only by the queue, under its lock.
     private State state = State.IDLE;
-
-    private final SyncPace pace = new SyncPace();
-    /// The log's size and active segment at the latest request.
-    private long askedBytes;
-
-    private Offset askedSegment;
-    /// Whether the log grew before its sync was reported. An append that follows the report may be a lone writer's
-    /// next one. The thread of the sync sets it without the lock, and it counts only after that sync has ended.
-    private boolean grew;
 
     private enum State {
         IDLE,
@@ -45,8 +36,6 @@ final class WaitingLog implements SharedSync.Waiter {
         this.log = log;
         this.synced = synced;
         this.failed = failed;
-        this.askedBytes = log.sizeBytes();
-        this.askedSegment = log.activeSegmentStart();
     }
 
     @Override
@@ -56,7 +45,7 @@ final class WaitingLog implements SharedSync.Waiter {
 
     @Override
     public void synced(Offset end) {
-        grew = log.logEndOffset().isAfter(end);
+
         synced.accept(end);
     }
 
@@ -67,14 +56,6 @@ final class WaitingLog implements SharedSync.Waiter {
 
     /// Requests a sync. Returns true if the caller must enqueue the log.
     boolean ask() {
-        var sizeBytes = log.sizeBytes();
-        var segment = log.activeSegmentStart();
-        pace.asked(sizeBytes - askedBytes);
-        if (!segment.equals(askedSegment)) {
-            pace.hurry();
-        }
-        askedBytes = sizeBytes;
-        askedSegment = segment;
         var starts = state == State.IDLE;
         state = switch (state) {
             case IDLE, WAITS -> State.WAITS;
@@ -85,22 +66,11 @@ final class WaitingLog implements SharedSync.Waiter {
 
     void begins() {
         state = State.SYNCS;
-        grew = false;
-        pace.syncBegins();
-    }
-
-    void hurry() {
-        pace.hurry();
-    }
-
-    /// Whether the sync that [#ends] has called for would cover more after a pause.
-    boolean gainsByPause() {
-        return grew && pace.expectsMore();
     }
 
     /// Ends the sync, successful or not. Returns true if the caller must enqueue the log again.
     boolean ends() {
-        pace.syncEnded();
+
         var again = state == State.AGAIN;
         state = again ? State.WAITS : State.IDLE;
         return again;

@@ -52,7 +52,7 @@ class CallerRunsExecutorTest {
     /// A Produce stream asks for its next appends in this way, and those may be for another disk.
     @Test
     void aThreadOfOneOfSeveralDisksKeepsNoTaskThatOnlyItCanRun() throws InterruptedException {
-        for (var execution : List.of(ThreadedExecution.HANDING_OVER, ThreadedExecution.SEPARATE)) {
+        for (var execution : List.of(new ThreadedExecution(1), new ThreadedExecution(2))) {
             var syncs = execution.onDisk(Path.of("a")).pool(Execution.Job.SYNC, 1);
             syncs.execute(() -> {
                 CallerRunsExecutor.afterwards(() -> done.add("request"));

@@ -29,6 +29,7 @@ import io.weirlog.replication.link.ToFollower;
 import io.weirlog.replication.link.WindowMemory;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -44,7 +45,7 @@ class ShardTest {
     void whoWaitsForAnOwnerThatDiesIsTold() throws Exception {
         var deaths = new CompletableFuture<Throwable>();
         var waits = new CountDownLatch(1);
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, deaths::complete)) {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, new ThreadedExecution(1), deaths::complete)) {
             shard.execute(() -> {
                 awaitQuietly(waits);
                 throw new OutOfMemoryError("as the test wants it");
@@ -62,7 +63,7 @@ class ShardTest {
 
     @Test
     void aLargeBatchIsLeftToTheShardsThread() throws Exception {
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, new ThreadedExecution(1), _ -> {})) {
             // Several times: a thread that has just started takes any batch.
             for (var i = 0; i < 100; i++) {
                 assertEquals(
@@ -73,17 +74,33 @@ class ShardTest {
     }
 
     @Test
-    void aSmallBatchIsWrittenByTheThreadThatBringsIt() throws Exception {
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+    void aSmallBatchIsWrittenByTheJournalsThreadUnlessThatIsStuck() throws Exception {
+        var disk = new ThreadedExecution(1).onDisk(Path.of("a"));
+        var journal = disk.pool(Execution.Job.JOURNAL, 1);
+        var syncEnds = new CountDownLatch(1);
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, disk, _ -> {})) {
             // The shard's thread takes it if it happens to be awake.
-            await(() -> writer(shard, Shard.LARGE_BATCH_BYTES - 1).equals(Thread.currentThread()));
+            await(() -> writer(shard, Shard.LARGE_BATCH_BYTES - 1).getName().equals("weirlog-journal"));
+
+            var syncs = new CountDownLatch(1);
+            journal.execute(() -> {
+                syncs.countDown();
+                awaitQuietly(syncEnds);
+            });
+            awaitQuietly(syncs);
+            for (var i = 0; i < 100; i++) {
+                assertEquals("weirlog-shard-0", writer(shard, 100).getName());
+            }
+        } finally {
+            syncEnds.countDown();
+            journal.shutdown();
         }
     }
 
     @Test
     void theShardsThreadOutlivesAFailureBehindItsTurn() throws Exception {
         var failed = new CountDownLatch(1);
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, new ThreadedExecution(1), _ -> {})) {
             shard.execute(() -> CallerRunsExecutor.afterwards(() -> {
                 failed.countDown();
                 throw new OutOfMemoryError("as the test wants it");
@@ -97,9 +114,9 @@ class ShardTest {
     /// Other shards may fill a stream as fast as it sends, and a large batch waits for the shard's own thread.
     @Test
     void aBusyStreamDoesNotKeepTheShardsThread() throws Exception {
-        var pool = ThreadedExecution.HANDING_OVER.pool(Execution.Job.STREAM, 1);
+        var pool = new ThreadedExecution(1).pool(Execution.Job.STREAM, 1);
         var busy = new BusyStream(pool);
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {})) {
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, new ThreadedExecution(1), _ -> {})) {
             try {
                 shard.execute(busy::feed);
                 awaitQuietly(busy.sends);

@@ -59,7 +59,7 @@ class DiskShutdownTest {
 
     private boolean close(List<PartitionLog> logs, boolean shared) {
         try (var syncs = new GroupedSyncs(disk, FOLDERS, new SyncConfig(1, shared))) {
-            return DiskShutdown.closeAll(logs, syncs, ThreadedExecution.SEPARATE);
+            return DiskShutdown.closeAll(logs, syncs, new ThreadedExecution(2));
         }
     }
 

@@ -118,11 +118,7 @@ class SyncSchedulerTest {
 
     private SyncScheduler syncer(boolean shared) {
         return SyncScheduler.of(
-                disk.storage(),
-                List.of(folder),
-                new SyncConfig(1, shared),
-                ThreadedExecution.HANDING_OVER,
-                System::nanoTime);
+                disk.storage(), List.of(folder), new SyncConfig(1, shared), new ThreadedExecution(1), System::nanoTime);
     }
 
     private static void assertSynced(List<CompletableFuture<Offset>> results) throws Exception {
@@ -144,8 +140,8 @@ class SyncSchedulerTest {
         var log = logs.getFirst();
         var answers = new LinkedBlockingQueue<Object>();
         var config = new SyncConfig(1, false, 32 << 10);
-        var syncer = SyncScheduler.of(
-                disk.storage(), List.of(folder), config, ThreadedExecution.HANDING_OVER, System::nanoTime);
+        var syncer =
+                SyncScheduler.of(disk.storage(), List.of(folder), config, new ThreadedExecution(1), System::nanoTime);
         try (syncer) {
             var ticket = syncer.ticket(log, answers::add, answers::add);
             Callable<Boolean> syncsUseJournal = () -> {
@@ -172,9 +168,9 @@ class SyncSchedulerTest {
         var turns = new LinkedBlockingQueue<Thread>();
         var duringReport = new AtomicReference<Runnable>(() -> {});
         var config = new SyncConfig(1, false, 1 << 20);
-        var syncer = SyncScheduler.of(
-                disk.storage(), List.of(folder), config, ThreadedExecution.HANDING_OVER, System::nanoTime);
-        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, ThreadedExecution.HANDING_OVER, _ -> {});
+        var execution = new ThreadedExecution(1);
+        var syncer = SyncScheduler.of(disk.storage(), List.of(folder), config, execution, System::nanoTime);
+        try (var shard = new Shard(0, 16, ReplicationClock.SYSTEM, execution.onDisk(folder), _ -> {});
                 syncer) {
             syncer.allowJournals(folder::equals);
             var ticket = syncer.ticket(
@@ -241,8 +237,8 @@ class SyncSchedulerTest {
         var taken = new LinkedBlockingQueue<Boolean>();
         var duringReport = new AtomicReference<Runnable>(() -> {});
         var config = new SyncConfig(1, false, 1 << 20);
-        var syncer = SyncScheduler.of(
-                disk.storage(), List.of(folder), config, ThreadedExecution.HANDING_OVER, System::nanoTime);
+        var syncer =
+                SyncScheduler.of(disk.storage(), List.of(folder), config, new ThreadedExecution(1), System::nanoTime);
         try (syncer) {
             syncer.allowJournals(folder::equals);
             var ticket = syncer.ticket(
@@ -341,7 +337,7 @@ class SyncSchedulerTest {
                 disk.storage(),
                 List.of(folder),
                 new SyncConfig(2, false),
-                ThreadedExecution.HANDING_OVER,
+                new ThreadedExecution(1),
                 System::nanoTime)) {
             var ticket = syncer.ticket(logs.getFirst(), end -> {}, failure -> {});
             disk.silence(folder.resolve("orders-0"));

@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.weirlog.replication.execution.CallerRunsExecutor;
 import io.weirlog.server.Timers;
+import io.weirlog.server.network.NetworkThread;
 import io.weirlog.tls.TlsFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -119,19 +120,13 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         frameBytesMax = newFrameBytesMax;
     }
 
-    /// Lets the reading thread run the work that the messages trigger.
+    /// Hands the work of all frames of one read to other threads together.
     private final class Turns extends ChannelInboundHandlerAdapter {
-        /// After a slower read, replies are flushed at once, because further reads may wait for the disk again.
-        private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
-
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             peer.arriving();
-            var begunNanos = System.nanoTime();
+
             CallerRunsExecutor.within(() -> context.fireChannelRead(message));
-            if (System.nanoTime() - begunNanos > QUICK_NANOS_MAX) {
-                context.flush();
-            }
         }
     }
 
@@ -162,7 +157,7 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
             writeAll(open);
         } else if (open != null && writing.compareAndSet(false, true)) {
             try {
-                open.eventLoop().execute(() -> {
+                new NetworkThread(open.eventLoop()).executeForAnyDisk(() -> {
                     writing.set(false);
                     writeAll(open);
                 });

@@ -24,9 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /// The network threads of framed streams. The leader side and the follower side have separate threads.
 ///
-/// These threads also write to logs and may block on a busy disk, so they carry neither controller heartbeats nor
-/// metadata. The follower side blocks longest: after a leader change it truncates many logs, with several syncs each.
-/// Meanwhile the leader side must keep exchanging messages with this broker's followers.
+/// The leader side may read a log's newest batches, and so block on a busy disk. These threads therefore carry neither
+/// controller heartbeats nor metadata.
 ///
 /// Few threads suffice, and sharing one avoids handoffs: a small broker sends a batch to all its followers after a
 /// single wake-up. Other threads read the log for a follower that is far behind.

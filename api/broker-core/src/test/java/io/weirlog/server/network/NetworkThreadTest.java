@@ -60,9 +60,9 @@ class NetworkThreadTest {
 
     @Test
     void aFetchDoesNotWaitForTheRestOfATurnOnOneOfSeveralDisks() throws Exception {
-        assertEquals(0, wakeUpsDuringATurn(ThreadedExecution.SEPARATE, new NetworkThread(loop)));
-        assertEquals(0, wakeUpsDuringATurn(ThreadedExecution.HANDING_OVER, new NetworkThread(loop)::executeForAnyDisk));
-        assertEquals(1, wakeUpsDuringATurn(ThreadedExecution.SEPARATE, new NetworkThread(loop)::executeForAnyDisk));
+        assertEquals(0, wakeUpsDuringATurn(new ThreadedExecution(2), new NetworkThread(loop)));
+        assertEquals(0, wakeUpsDuringATurn(new ThreadedExecution(1), new NetworkThread(loop)::executeForAnyDisk));
+        assertEquals(1, wakeUpsDuringATurn(new ThreadedExecution(2), new NetworkThread(loop)::executeForAnyDisk));
     }
 
     private int wakeUpsDuringATurn(Execution execution, Executor network) throws Exception {

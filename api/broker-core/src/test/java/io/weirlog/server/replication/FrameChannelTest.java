@@ -1,6 +1,5 @@
 package io.weirlog.server.replication;
 
-import static io.weirlog.fixture.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,10 +8,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -24,7 +20,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,27 +98,5 @@ class FrameChannelTest {
         }
         sender.close("that was all");
         assertEquals("that was all", Await.next(there.ends));
-    }
-
-    /// Each of the reads that follow may wait for the disk again, and the leader would hear nothing meanwhile.
-    @Test
-    void theAnswerToASlowReadDoesNotWaitForFurtherReads() {
-        var channel = new EmbeddedChannel();
-        var frames = new FrameChannel(new Received());
-        frames.use(channel, FRAME_BYTES_MAX);
-        var slowDisk = new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext context, Object frame) {
-                var endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
-                await("the write has ended", () -> System.nanoTime() - endNanos > 0);
-                frames.send(FrameChannel.frame(0));
-                frames.flush();
-                context.fireChannelRead(frame);
-            }
-        };
-        channel.pipeline().addBefore(channel.pipeline().context(frames).name(), null, slowDisk);
-        channel.pipeline().fireChannelRead(FrameChannel.frame(0));
-        assertEquals(1, channel.outboundMessages().size());
-        channel.finishAndReleaseAll();
     }
 }

@@ -311,7 +311,7 @@ final class Coordinator<Q, R> implements EpochLog.Listener, AutoCloseable {
     }
 
     private void afterCommit(Runnable action) {
-        turns.executeAfterShard(() -> runUnlessEnded(action), () -> {
+        turns.execute(() -> runUnlessEnded(action), () -> {
             var current = active;
             return current != null && current.answers().holdsFew();
         });

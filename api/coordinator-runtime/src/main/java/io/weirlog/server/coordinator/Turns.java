@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 /// then *borrowed*. All other turns run on the coordinator's own thread, which exists only while it has work.
 ///
 /// A borrowed thread serves a network or a disk's syncs. It therefore never waits for another thread's turn, and stops
-/// at the first long turn. It takes no shard's turn from here, because a shard writes to the disk, unless it has just
-/// come from one ([#executeAfterShard]).
+/// at the first long turn. The appends that its turns cause follow afterwards, all together.
 ///
 /// A thread must hold the token to run turns. After releasing it, the thread checks for new turns, because threads that
 /// failed to get the token rely on that.
@@ -36,19 +35,6 @@ final class Turns implements Executor, CallerRunsExecutor.Task {
 
     private record Turn(Runnable action, BooleanSupplier isShort) {}
 
-    /// The task of a borrowed thread that also does the work which its turns cause.
-    private record AfterShard(Turns turns) implements CallerRunsExecutor.Task {
-        @Override
-        public void here() {
-            turns.borrow(turns::runShortTurns);
-        }
-
-        @Override
-        public void elsewhere() {
-            turns.elsewhere();
-        }
-    }
-
     /// @param threads provides the own thread, which may block
     Turns(Executor threads) {
         this.threads = threads;
@@ -65,20 +51,8 @@ final class Turns implements Executor, CallerRunsExecutor.Task {
     ///
     /// @param isShort is asked right before the turn, so it may read the coordinator's state
     void execute(Runnable action, BooleanSupplier isShort) {
-        offer(new Turn(action, isShort), this);
-    }
-
-    /// As [#execute(Runnable, BooleanSupplier)], for a caller in a shard's turn. That thread writes to the disk anyway,
-    /// so it also writes the records that waited for this turn, and wakes each network thread once for all answers.
-    ///
-    /// A thread of one of several disks does not, because it must not defer the work of another disk's coordinator.
-    void executeAfterShard(Runnable action, BooleanSupplier isShort) {
-        offer(new Turn(action, isShort), DiskAffinity.servesOneOfSeveralDisks() ? this : new AfterShard(this));
-    }
-
-    private void offer(Turn turn, CallerRunsExecutor.Task task) {
-        waiting.add(turn);
-        if (!CallerRunsExecutor.takeOnce(task)) {
+        waiting.add(new Turn(action, isShort));
+        if (!CallerRunsExecutor.takeOnce(this)) {
             elsewhere();
         }
     }
@@ -94,16 +68,18 @@ final class Turns implements Executor, CallerRunsExecutor.Task {
 
     @Override
     public void here() {
-        borrow(() -> CallerRunsExecutor.without(this::runShortTurns));
-    }
 
-    private void borrow(Runnable shortTurns) {
         if (!taken.compareAndSet(false, true)) {
             return;
         }
         isBorrowed = true;
         try {
-            shortTurns.run();
+            if (DiskAffinity.servesOneOfSeveralDisks()) {
+                // It must not defer the work of another disk's coordinator.
+                CallerRunsExecutor.without(this::runShortTurns);
+            } else {
+                runShortTurns();
+            }
         } catch (RuntimeException | Error e) {
             LOG.error("a coordinator's turn failed", e); // The thread must go on with its own work.
         } finally {

@@ -13,9 +13,8 @@
 /// ```
 /// client   OffsetCommitHandler, GroupsApi     decodes the commit
 ///          GroupMachine.step, EpochLog        decides, and encodes the records
-/// shard-N  PartitionLog.append
-/// sync-N   PartitionLog.sync                  or the Journal
-///          PendingAnswers.committed           on "replica" if a follower acknowledges last
+/// journal  PartitionLog.append, Journal.sync
+///          PendingAnswers.committed
 /// client                                      sends the response
 /// ```
 @NullMarked

@@ -86,37 +86,30 @@ class TurnsTest {
     }
 
     @Test
-    void aBorrowedThreadPassesOnTheWorkThatItsTurnCauses() {
-        var isTaken = new AtomicBoolean(true);
-        CallerRunsExecutor.within(() -> turns.execute(
-                () -> {
-                    isTaken.set(CallerRunsExecutor.takeOnce(new Turns(started::add)));
-                    turns.onOwnThread(() -> done.add("long"));
-                },
-                () -> true));
-        assertFalse(isTaken.get());
+    void aBorrowedThreadPassesOnLongWork() {
+        CallerRunsExecutor.within(() -> turns.execute(() -> turns.onOwnThread(() -> done.add("long")), () -> true));
         assertEquals(List.of(), done);
         runOwnThread();
         assertEquals(List.of("long"), done);
     }
 
     @Test
-    void aThreadThatComesFromAShardDoesTheWorkThatItsTurnCausesAfterwards() {
+    void aBorrowedThreadDoesTheWorkThatItsTurnCausesAfterwards() {
         Runnable commit = () -> {
             CallerRunsExecutor.afterwards(() -> done.add("write"));
             done.add("commit");
         };
-        CallerRunsExecutor.within(() -> turns.executeAfterShard(commit, () -> true));
+        CallerRunsExecutor.within(() -> turns.execute(commit, () -> true));
         assertEquals(List.of("commit", "write"), done);
         assertEquals(0, started.size());
     }
 
     @Test
     void aThreadOfOneOfSeveralDisksPassesOnTheWorkThatItsTurnCauses() throws Exception {
-        var syncs = ThreadedExecution.SEPARATE.onDisk(Path.of("a")).pool(Execution.Job.SYNC, 1);
+        var syncs = new ThreadedExecution(2).onDisk(Path.of("a")).pool(Execution.Job.SYNC, 1);
         var isTaken = new AtomicBoolean(true);
-        syncs.execute(() -> turns.executeAfterShard(
-                () -> isTaken.set(CallerRunsExecutor.takeOnce(new Turns(started::add))), () -> true));
+        syncs.execute(() ->
+                turns.execute(() -> isTaken.set(CallerRunsExecutor.takeOnce(new Turns(started::add))), () -> true));
         syncs.shutdown();
         assertTrue(syncs.awaitEnd(20_000));
         assertFalse(isTaken.get());

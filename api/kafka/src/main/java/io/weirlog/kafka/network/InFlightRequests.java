@@ -39,6 +39,10 @@ final class InFlightRequests {
         return waiting.isEmpty() && unsent == 0;
     }
 
+    boolean awaitsAnswers() {
+        return !waiting.isEmpty();
+    }
+
     boolean hasUnsent() {
         return unsent > 0;
     }

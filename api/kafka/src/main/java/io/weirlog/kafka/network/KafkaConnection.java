@@ -62,6 +62,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private final InFlightRequests inFlight = new InFlightRequests();
     private boolean proceeding;
+    private boolean awaitsFlush;
     private boolean drains;
     private boolean left;
     private boolean ended;
@@ -119,7 +120,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         changedNanos = clock.nanoTime();
         intake.add((ByteBuf) read);
-        // Queue all received batches first. Shards then run their appends on this thread if they can.
+        // Queue all received batches first, so that one wake-up serves them all.
         CallerRunsExecutor.within(() -> proceed(context));
     }
 
@@ -266,7 +267,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             }
         }
         if (wrote) {
+            flush(context);
+        }
+    }
+
+    /// Lets the answers that are queued behind this task share one write, and one wake-up of the client.
+    private void flush(ChannelHandlerContext context) {
+        if (!inFlight.awaitsAnswers()) {
             context.flush();
+        } else if (!awaitsFlush) {
+            awaitsFlush = Timers.tryExecute(context.executor(), () -> {
+                awaitsFlush = false;
+                context.flush();
+            });
         }
     }
 

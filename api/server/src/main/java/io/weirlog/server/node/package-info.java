@@ -5,17 +5,18 @@
 ///
 /// | Thread | Work |
 /// |---|---|
-/// | `client` | the connections of gRPC and Kafka clients; validating batches; turns of free shards and coordinators |
+/// | `client` | the connections of gRPC and Kafka clients; validating batches; short turns of coordinators |
 /// | `http` | the connections of the HTTP port, or of the schema registry's port |
 /// | `shard-N` | the turns of a shard that no other thread took, and large appends |
-/// | `sync-N` | the syncs of a data directory; the writes and checkpoints of its journal |
+/// | `sync-N` | the syncs of a data directory's files, and the checkpoints of its journal |
+/// | `journal` | the syncs of a data directory's journal, and the turns of small appends between them |
 /// | `replica`, `following` | the leader's and the follower's ends of replication streams |
 /// | `stream-N` | followers' backlogs; streams that ran out of credit; with several disks, all streams to followers |
 /// | `read-N` | clients' reads of bytes that are not in the page cache |
 /// | `open-N`, `logs-N` | opening logs at a start; other work on logs that waits for the disk |
 /// | `cleaner-N` | compaction |
 /// | `compress-N` | converting the batches of Kafka's producers to their topic's compression |
-/// | `janitor` | periodic work, such as checkpoints, retention and the trash; moves between disks; pauses of syncs |
+/// | `janitor` | periodic work, such as checkpoints, retention and the trash; moves between disks |
 /// | `controller`, `rebalancer`, `recovery` | the active controller's timers, rebalances and comparisons of logs |
 /// | `clock-watch` | comparing the clocks, on a controller without a broker |
 /// | `relay-timer` | a broker's periodic checks that never block, such as probes of links; retries |
