@@ -85,7 +85,7 @@ weirlog_is_after_java_25() {
 }
 
 # shellcheck disable=SC2034  # Used by those who source this.
-weirlog_jvm_options() { # sets common_options, the same for all commands, and options
+weirlog_jvm_options() { # sets common_options, the same for all commands, options and weirlog_cache_suffix
     common_options='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
     weirlog_user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${WEIRLOG_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
     # Controllers replace final fields of Ratis: see docs/internals/ratis.md.
@@ -111,6 +111,11 @@ weirlog_jvm_options() { # sets common_options, the same for all commands, and op
     # A mirror runs for months. Without heap it must end, so that its supervisor starts it again.
     mirror) options="$weirlog_lasting -XX:+ExitOnOutOfMemoryError" && weirlog_memory_options -XX:+UseSerialGC -Xmx512m ;;
     *) options=-XX:TieredStopAtLevel=1 && weirlog_memory_options -XX:+UseSerialGC -Xmx128m ;;
+    esac
+    # A JVM loads all classes of its cache for fast starts, so short commands have a small one of their own.
+    case ${1:-} in
+    server | dev | quickstart | mirror | migrate | bench | canary) weirlog_cache_suffix= ;;
+    *) weirlog_cache_suffix=-commands ;;
     esac
     # Without a locale, as in cron or a container, the JVM would read arguments as ASCII and change all other characters.
     case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in

@@ -196,8 +196,8 @@ class LauncherTest {
         assertVersion(Run.of(builder).success(TRAINING_SECONDS_MAX).getLast());
         try (var files = Files.list(home)) {
             assertEquals(
-                    1,
-                    files.filter(file -> file.getFileName().toString().matches("aot-\\d+"))
+                    2,
+                    files.filter(file -> file.getFileName().toString().matches("aot-\\d+(-commands)?"))
                             .count(),
                     "caches for the one JVM of this machine");
         }

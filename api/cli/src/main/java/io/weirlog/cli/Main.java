@@ -1,5 +1,7 @@
 package io.weirlog.cli;
 
+import io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.weirlog.cli.node.Logging;
 import io.weirlog.cli.queue.QueueCommand;
 import io.weirlog.cli.support.Converters;
@@ -23,10 +25,27 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        prepareProcess();
+        exit(run(Streams.ofProcess(), arguments));
+    }
+
+    static void prepareProcess() {
         DnsCache.forgetSoon();
         Logging.install();
         Logging.ownProcess();
-        System.exit(run(Streams.ofProcess(), arguments));
+    }
+
+    /// The JVM's exit waits 300 ms for threads in native code, such as gRPC's shared event loops in their poll. gRPC
+    /// stops them only a second after its last channel, and offers them only as the scheduler of a transport.
+    static void exit(int code) {
+        if (Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().startsWith("grpc-default-worker"))) {
+            var unused = NettyChannelBuilder.forAddress("127.0.0.1", 1).usePlaintext();
+            InternalNettyChannelBuilder.buildTransportFactory(unused)
+                    .getScheduledExecutorService()
+                    .shutdown();
+        }
+        System.exit(code);
     }
 
     /// Returns the exit code.
@@ -39,7 +58,7 @@ public final class Main {
         int code;
         try {
             var words = Aliases.commandFirst(List.of(arguments));
-            var commandLine = commandLine(streams, Subcommands.neededFor(words.toArray(String[]::new)));
+            var commandLine = commandLine(streams, Subcommands.toRun(words));
             var resolved = Aliases.resolve(commandLine.getCommandSpec(), words).toArray(String[]::new);
             code = adapted(commandLine, resolved).execute(resolved);
         } catch (OutOfMemoryError full) {

@@ -34,7 +34,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// The commands below `weirlog`. Picocli reads each of them by reflection, which takes longer than most commands do, so
@@ -116,6 +119,29 @@ final class Subcommands {
                 .filter(entry -> arguments.length > 0 && entry.name().equals(arguments[0]))
                 .toList();
         return named.isEmpty() || named.contains(HELP) || named.contains(COMPLETION) ? ALL : named;
+    }
+
+    /// As [#neededFor], and a command such as `topic` gets only the subcommand that the second argument names.
+    static List<Entry> toRun(List<String> arguments) {
+        var needed = neededFor(arguments.toArray(String[]::new));
+        if (needed.size() > 1 || arguments.size() < 2) {
+            return needed;
+        }
+        var entry = needed.getFirst();
+        return List.of(new Entry(entry.name(), () -> narrowed(entry.factory().get(), arguments.get(1))));
+    }
+
+    /// A command with subcommands has no options of its own, so its name is all that they need of it.
+    private static Object narrowed(Object command, String word) {
+        var declared = command.getClass().getAnnotation(Command.class);
+        for (var subcommand : declared == null ? new Class<?>[0] : declared.subcommands()) {
+            if (subcommand.getAnnotation(Command.class).name().equals(word)) {
+                return new CommandLine(
+                                CommandSpec.wrapWithoutInspection(command).name(declared.name()))
+                        .addSubcommand(subcommand);
+            }
+        }
+        return command;
     }
 
     /// Makes the help of `weirlog` list its commands under the headings of their groups.

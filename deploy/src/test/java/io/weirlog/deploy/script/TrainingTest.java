@@ -25,9 +25,10 @@ class TrainingTest {
         -XX:AOTCacheOutput=*)
             echo "$PPID" >>trainings
             until [ -e go ] || [ ! -e trainings ]; do sleep 0.01; done
-            [ ! -e broken ] && echo cache >"${1#*=}"
+            [ ! -e broken ] && echo cache >"${1#*=}" && echo cache >"${1#*=}-commands"
             ;;
-        -XX:AOTCache=*) echo fast ;;
+        -XX:AOTCache=*-commands) echo fast ;;
+        -XX:AOTCache=*) echo fast node ;;
         *) echo slow ;;
         esac
         """;
@@ -61,6 +62,9 @@ class TrainingTest {
 
         finishTheTraining();
         assertEquals(List.of("fast"), checkout.run(LAUNCH).success());
+        assertEquals(
+                List.of("fast node"),
+                checkout.run(LAUNCH.replace("topic list", "server")).success());
         assertEquals(1, checkout.lines("trainings").size());
     }
 

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/// Sends all logs to logback, and configures it for a node. For other commands, `logback.xml` keeps it quiet.
+/// Sends all logs to logback, and configures it for a node. For other commands, [DefaultLogging] keeps it quiet.
 public final class Logging {
     private static final int TRAIL_FILES_MAX = 9;
     private static final long TRAIL_FILE_BYTES_MAX = 100L << 20;

@@ -30,6 +30,7 @@ import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.AppendResponse;
 import io.weirlog.v1.ProducerServiceGrpc;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// Puts a small cluster under load while the JVM records its cache for fast starts: the classes that it loads, and the
@@ -58,6 +60,7 @@ final class Training {
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
     private static final Load LARGE = new Load(16_000, 1024, 256 << 10, Compression.NONE);
     private static final Load SMALL = new Load(4_000, 200, 1024, Compression.NONE);
+    private static final int COMMANDS_MINUTES_MAX = 30;
     private static final int UNARY_WAVES = 25;
     private static final int UNARY_IN_FLIGHT = 16;
     private static final int RECORDS_PER_COMMIT = 250;
@@ -94,6 +97,34 @@ final class Training {
             load(client, nodes, new Pass("fsync", Compression.LZ4, "classic"));
             var encrypted = client.tls(TlsOptions.trusting(folder.resolve("ca.crt")));
             load(encrypted, nodes, new Pass("page-cache", Compression.ZSTD, "consumer"));
+            trainCommands(nodes.addresses());
+        }
+    }
+
+    /// Starts a JVM like this one, whose cache gets this one's name and `-commands`.
+    private void trainCommands(String addresses) throws IOException, CommandFailed {
+        var builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString())
+                .inheritIO();
+        for (var option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+            builder.command().add(option.startsWith("-XX:AOTCacheOutput=") ? option + "-commands" : option);
+        }
+        // Without the optimizing compiler, the cache holds no profiles.
+        builder.command().add("-XX:TieredStopAtLevel=1");
+        builder.command()
+                .addAll(List.of(
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "io.weirlog.cli.CommandTraining",
+                        addresses,
+                        folder.resolve("ca.crt").toString()));
+        // The user's login is for another cluster, and the arguments already have the options of the variables.
+        builder.environment().keySet().removeIf(name -> name.matches("WEIRLOG_.*|.*JAVA.*_OPTIONS"));
+        var commands = builder.start();
+        var ended = commands.onExit().completeOnTimeout(commands, COMMANDS_MINUTES_MAX, TimeUnit.MINUTES);
+        if (ended.join().isAlive() || commands.exitValue() != 0) {
+            commands.destroy();
+            throw new CommandFailed("the training of the commands has failed");
         }
     }
 

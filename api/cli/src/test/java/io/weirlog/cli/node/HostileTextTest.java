@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
@@ -40,10 +39,8 @@ class HostileTextTest {
     }
 
     @Test
-    void theTextLogHasNoControlsAndNoForgedLine() throws Exception {
-        var configurator = new JoranConfigurator();
-        configurator.setContext(context);
-        configurator.doConfigure(Logging.class.getResource("/logback.xml"));
+    void theTextLogHasNoControlsAndNoForgedLine() {
+        DefaultLogging.applyTo(context);
         var appender = (OutputStreamAppender<ILoggingEvent>)
                 context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("STDERR");
         var text = new String(appender.getEncoder().encode(event(HOSTILE + "\nforged")), UTF_8);
