@@ -1,5 +1,7 @@
 package io.weirlog.bench;
 
+import io.weirlog.bench.cluster.Release;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -17,6 +19,9 @@ public abstract class Benchmark implements Callable<Integer> {
 
     /// Parses the options, runs, and returns the exit code.
     public final int execute(String... arguments) {
-        return new CommandLine(this).setCaseInsensitiveEnumValuesAllowed(true).execute(arguments);
+        return new CommandLine(this)
+                .registerConverter(Release.class, home -> new Release(Path.of(home)))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments);
     }
 }

@@ -49,10 +49,14 @@ public final class NodeProcess {
 
     /// Returns the command that runs a class of the benchmarks in a JVM of its own.
     public static List<String> java(List<String> options, Class<?> main, String... arguments) {
+        return java(options, System.getProperty("java.class.path"), main, arguments);
+    }
+
+    public static List<String> java(List<String> options, String classPath, Class<?> main, String... arguments) {
         var command = new ArrayList<>(
                 List.of(JAVA, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(options);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
         return command;
     }

@@ -79,7 +79,7 @@ public final class WeirlogNodes extends Nodes {
     }
 
     /// @param javaOptions may name another build
-    static NodeProcess command(List<String> arguments, String javaOptions, Path output) throws IOException {
+    public static NodeProcess command(List<String> arguments, String javaOptions, Path output) throws IOException {
         var command = new ArrayList<>(arguments);
         command.addFirst(launcher(javaOptions).toString());
         return NodeProcess.start(command, home(javaOptions), output);
@@ -94,7 +94,7 @@ public final class WeirlogNodes extends Nodes {
         return NodeProcess.start(command, environment, output);
     }
 
-    static Path launcher() {
+    public static Path launcher() {
         return Path.of(System.getProperty("weirlog.launcher", "weirlog"));
     }
 

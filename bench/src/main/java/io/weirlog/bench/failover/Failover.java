@@ -2,6 +2,7 @@ package io.weirlog.bench.failover;
 
 import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.cluster.Network;
+import io.weirlog.bench.cluster.Release;
 import io.weirlog.bench.cluster.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,12 @@ final class Failover extends Benchmark {
             description = "Instead kill a broker that leads so many partitions, two replicas each, such as 1000,10000.")
     private List<Integer> led = List.of();
 
+    @Option(
+            names = "--release",
+            paramLabel = "FOLDER",
+            description = "Measure the nodes and libraries of this deploy/target/weirlog of another version instead.")
+    private @Nullable Release release;
+
     /// @param run counts from 0
     private record Turn(int run, Fault fault) {}
 
@@ -67,6 +74,9 @@ final class Failover extends Benchmark {
 
     @Override
     protected void run() throws Exception {
+        if (release != null) {
+            release.replaceThisBuild();
+        }
         var given = runs == null ? OptionalInt.empty() : OptionalInt.of(runs);
         try (var folder = TemporaryDirectory.create()) {
             if (voters != null) {

@@ -17,6 +17,7 @@ import static io.weirlog.bench.load.KafkaContender.settingsIn;
 import io.weirlog.bench.cluster.ClusterFolder;
 import io.weirlog.bench.cluster.KafkaNodes;
 import io.weirlog.bench.cluster.Nodes;
+import io.weirlog.bench.cluster.Release;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,14 +49,8 @@ final class Clusters {
     /// @param archive whether Weirlog's topics are archived; Kafka's never are
     /// @param release the program that the contender [Contenders#RELEASE] runs
     /// @param preparation is applied to each cluster before its start
-    record Setup(boolean tls, boolean logins, boolean archive, Optional<Path> release, Preparation preparation) {
+    record Setup(boolean tls, boolean logins, boolean archive, Optional<Release> release, Preparation preparation) {
         static final Setup PLAIN = new Setup(false, false, false, Optional.empty(), _ -> {});
-
-        Setup {
-            if (release.isPresent() && !Files.isDirectory(release.get().resolve("lib"))) {
-                throw new IllegalArgumentException("--release is " + release.get() + ", which has no folder lib");
-            }
-        }
     }
 
     interface Preparation {
@@ -101,8 +96,8 @@ final class Clusters {
     }
 
     private Kind released(Kind kind) {
-        var home = setup.release().orElseThrow(() -> new IllegalArgumentException(RELEASE + " needs --release"));
-        return new Kind(kind.tls(), kind.options() + " -Dweirlog.build=" + home.toAbsolutePath(), kind.cachedQueues());
+        var release = setup.release().orElseThrow(() -> new IllegalArgumentException(RELEASE + " needs --release"));
+        return new Kind(kind.tls(), kind.options() + " " + release.option(), kind.cachedQueues());
     }
 
     private Map<String, String> topics(String durability) {

@@ -17,6 +17,7 @@ import io.weirlog.bench.GoalTable;
 import io.weirlog.bench.Turns;
 import io.weirlog.bench.cluster.JournalledDisk;
 import io.weirlog.bench.cluster.Nodes;
+import io.weirlog.bench.cluster.Release;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ public final class Comparison extends Benchmark {
             names = "--release",
             description = "The deploy/target/weirlog of another version, for its nodes and its client.",
             paramLabel = "FOLDER")
-    private Optional<Path> release = Optional.empty();
+    private Optional<Release> release = Optional.empty();
 
     @Option(names = "--tls", description = "Encrypt every connection.")
     private boolean tls;

@@ -6,6 +6,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
 import io.weirlog.bench.cluster.JournalledDisk;
+import io.weirlog.bench.cluster.Release;
 import io.weirlog.bench.everyday.EverydayLoad;
 import io.weirlog.bench.everyday.Traffic;
 import io.weirlog.record.Compression;
@@ -100,7 +101,7 @@ public final class Everyday extends Benchmark {
             names = "--release",
             description = "Also measure this deploy/target/weirlog of another version, with fsync.",
             paramLabel = "FOLDER")
-    private Optional<Path> release = Optional.empty();
+    private Optional<Release> release = Optional.empty();
 
     @Option(names = "--tls", description = "Encrypt every connection.")
     private boolean tls;

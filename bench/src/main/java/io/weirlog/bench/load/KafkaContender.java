@@ -132,21 +132,25 @@ final class KafkaContender implements Contender {
     }
 
     void awaitLeaders(String topic, int partitions) throws Exception {
-        new Polling(ANSWER_SECONDS_MAX, 50).until(topic + " has leaders", () -> isLed(topic, partitions));
+        awaitLeaders(List.of(topic), partitions);
+    }
+
+    void awaitLeaders(List<String> topics, int partitions) throws Exception {
+        new Polling(ANSWER_SECONDS_MAX, 10).until(topics + " have leaders", () -> areLed(topics, partitions));
     }
 
     /// Whether all leaders answer: a broker may be named as the leader before it knows of that, and a producer that
     /// comes too early can be left with a batch that it never sends again.
-    private boolean isLed(String topic, int partitions) throws InterruptedException, TimeoutException {
-        var asked = IntStream.range(0, partitions)
-                .boxed()
-                .collect(Collectors.toMap(number -> new TopicPartition(topic, number), _ -> OffsetSpec.latest()));
+    private boolean areLed(List<String> topics, int partitions) throws InterruptedException, TimeoutException {
+        var asked = topics.stream()
+                .flatMap(topic -> IntStream.range(0, partitions).mapToObj(number -> new TopicPartition(topic, number)))
+                .collect(Collectors.toMap(partition -> partition, _ -> OffsetSpec.latest()));
         try {
             return admin.listOffsets(asked)
                             .all()
                             .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                             .size()
-                    == partitions;
+                    == asked.size();
         } catch (ExecutionException e) {
             return false;
         }

@@ -11,7 +11,7 @@ import static io.weirlog.bench.load.QueueCases.RATE;
 
 import io.weirlog.bench.Benchmark;
 import io.weirlog.bench.Figures;
-import io.weirlog.bench.cluster.BeanstalkdNode;
+import io.weirlog.bench.cluster.QueueServer;
 import io.weirlog.bench.cluster.TemporaryDirectory;
 import io.weirlog.bench.load.QueueCases.Shape;
 import java.time.Duration;
@@ -235,12 +235,12 @@ public final class QueueLoad extends Benchmark {
     }
 
     private void besideBeanstalkd() throws Exception {
-        if (!BeanstalkdNode.isInstalled()) {
+        if (!QueueServer.isInstalled(QueueServer.BEANSTALKD)) {
             System.out.println("The case BEANSTALKD is skipped: beanstalkd is not installed.");
             return;
         }
         var shape = sized(SINGLE);
-        var figures = Figures.comparedByRounds(List.of(FSYNC, BeanstalkdNode.PROGRAM), BeanstalkdNode.PROGRAM);
+        var figures = Figures.comparedByRounds(List.of(FSYNC, QueueServer.BEANSTALKD), QueueServer.BEANSTALKD);
         try (var contenders = Contenders.start(List.of(FSYNC), 1, Optional.empty())) {
             cases.fill(FSYNC, contenders.get(FSYNC), shape);
             warm = false;
@@ -255,10 +255,10 @@ public final class QueueLoad extends Benchmark {
 
     private void drainTube(Figures figures) throws Exception {
         try (var folder = TemporaryDirectory.create();
-                var tube = new Tube(new BeanstalkdNode(folder.path()))) {
+                var tube = new Tube(new QueueServer(QueueServer.BEANSTALKD, folder.path()))) {
             tube.node().startAll();
             var shape = SINGLE.withJobs(tube.fill(2 * SINGLE.workers(), timed(TURN)));
-            cases.drain(BeanstalkdNode.PROGRAM, tube, tube.node(), shape, timed(TURN), figures);
+            cases.drain(QueueServer.BEANSTALKD, tube, tube.node(), shape, timed(TURN), figures);
         }
     }
 

@@ -1,12 +1,11 @@
 package io.weirlog.bench.load;
 
 import io.weirlog.bench.Turns;
+import io.weirlog.bench.cluster.Release;
 import io.weirlog.bench.cluster.WeirlogNodes;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,19 +18,13 @@ final class ReleasedClient extends URLClassLoader {
         super(classPath.toArray(URL[]::new), getPlatformClassLoader());
     }
 
-    /// @param home that version's `deploy/target/weirlog`
     /// @param turns has a public constructor that takes the nodes
-    static Turns connect(Path home, Class<? extends Turns> turns, WeirlogNodes nodes)
+    static Turns connect(Release release, Class<? extends Turns> turns, WeirlogNodes nodes)
             throws IOException, ReflectiveOperationException {
         var classPath = new ArrayList<>(
                 List.of(turns.getProtectionDomain().getCodeSource().getLocation()));
-        try (var jars = Files.newDirectoryStream(home.resolve("lib"), "*.jar")) {
-            for (var jar : jars) {
-                // Only the nodes have this transport, and gRPC would choose it.
-                if (!String.valueOf(jar.getFileName()).contains("epoll")) {
-                    classPath.add(jar.toUri().toURL());
-                }
-            }
+        for (var jar : release.clientJars()) {
+            classPath.add(jar.toUri().toURL());
         }
         return new ReleasedClient(classPath)
                 .loadClass(turns.getName())

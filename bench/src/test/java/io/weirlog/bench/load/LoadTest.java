@@ -60,6 +60,15 @@ class LoadTest {
         }
     }
 
+    /// The benchmark itself fails unless each call is answered, and each job is done.
+    @Test
+    @Tag("long")
+    void theJavaLibrarysJobsEndWell() {
+        var options = "--language=java --job=work,ordered,put,write_id,handover --without=beanstalkd,redis"
+                + " --rounds=1 --warm-up-rounds=0";
+        assertEquals(0, new Libraries().execute(options.split(" ")));
+    }
+
     /// The benchmark itself fails unless the copies are complete, and a checkpoint is made.
     @Test
     @Tag("long")
