@@ -13,10 +13,13 @@ import io.weirlog.v1.CreateQueueRequest;
 import io.weirlog.v1.DescribeQueueResponse;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueuePartition;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -50,6 +53,7 @@ final class SimQueues implements Activity {
     private final SimQueueOperator operator;
     private final Optional<SimMainTopicQueue> second;
     private final List<SimInternalTopic> topics = new ArrayList<>();
+    private final Deque<ByteString> tickets = new ArrayDeque<>();
     private Optional<String> unfinished = Optional.of("the queue cannot be created");
     private int threads;
     private boolean stopped;
@@ -187,8 +191,19 @@ final class SimQueues implements Activity {
         jobs.forEach(job -> request.addRecordsBuilder()
                 .setKey(ByteString.copyFromUtf8(job.sharesKey ? "key " + random.nextInt(plan.keys()) : job.name))
                 .setValue(ByteString.copyFromUtf8(job.name)));
-        calls.attempt(request.hasRequestId() ? 4 : 1, () -> calls.queues().put(request.build()))
-                .ifPresent(_ -> {
+        if (request.hasRequestId() && delayMillis == 0) {
+            request.setTicket(Objects.requireNonNullElse(tickets.poll(), ByteString.EMPTY));
+        }
+        calls.attempt(request.hasRequestId() ? 4 : 1, () -> {
+                    var attempt = request.build();
+                    request.setInDoubt(!request.getTicket().isEmpty());
+                    return calls.queues().put(attempt);
+                })
+                .filter(answer -> !answer.getTicketRefused())
+                .ifPresent(answer -> {
+                    if (!answer.getTicket().isEmpty()) {
+                        tickets.add(answer.getTicket());
+                    }
                     cluster.world.count(delayMillis > 0 ? "queue: put with a delay" : "queue: put");
                     jobs.forEach(job -> oracle.acknowledged(job, delayMillis > 0));
                 });

@@ -126,7 +126,8 @@ class RecordEdgesTest {
 
     @Test
     void theEndMayFollowTheMarkerOfATransaction() {
-        Runnable transaction = () -> node.client().queues().put(List.of(ProducerRecord.of(topic, "a")));
+        // A put that names a delay is always a transaction.
+        Runnable transaction = () -> node.client().queues().put(List.of(ProducerRecord.of(topic, "a")), Duration.ZERO);
         transaction.run();
         var line = "consume T -e -n 9 --isolation read_committed";
         // This waits until the marker is written.
