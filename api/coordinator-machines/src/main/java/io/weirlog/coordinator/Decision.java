@@ -22,7 +22,9 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
         /// The reply reports a final decision that any later leader would repeat. Its records must be committed.
         DECIDED,
         /// The reply does not depend on records. Only the leadership must be confirmed.
-        LEADERSHIP
+        LEADERSHIP,
+        /// The reply reports a final decision whose records are known to be committed. It waits for nothing.
+        COMMITTED
     }
 
     public record Reply<R>(RequestNumber number, R reply, Basis basis) {
@@ -37,7 +39,7 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
         }
 
         public boolean restsOnRecords() {
-            return basis != Basis.LEADERSHIP;
+            return basis == Basis.STATE || basis == Basis.DECIDED;
         }
     }
 
@@ -52,7 +54,7 @@ public record Decision<R>(List<List<KeyedRecord>> parts, List<Reply<R>> replies)
     public boolean needsConfirmation(Reply<R> reply) {
         return switch (reply.basis()) {
             case STATE -> parts.isEmpty();
-            case DECIDED -> false;
+            case DECIDED, COMMITTED -> false;
             case LEADERSHIP -> true;
         };
     }

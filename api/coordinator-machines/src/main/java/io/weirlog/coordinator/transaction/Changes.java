@@ -56,6 +56,11 @@ final class Changes {
         replies.add(new Decision.Reply<>(number, endings, Decision.Basis.DECIDED));
     }
 
+    /// Replies about a transaction that has its markers, which proves that its decision is committed.
+    void answerAtOnce(RequestNumber number, TransactionReply reply) {
+        replies.add(new Decision.Reply<>(number, reply, Decision.Basis.COMMITTED));
+    }
+
     /// Whether a background step has reached its record limit, and should continue later.
     boolean isLarge() {
         return records >= TransactionConfig.RECORDS_PER_TICK;

@@ -12,7 +12,6 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,8 @@ final class Endings {
     static final int OVERDUE_WRITES_MAX = 8;
     /// Once this many Writes are overdue in total, a single overdue Write blocks new ones to its partition.
     static final int OVERDUE_WRITES_TOGETHER_MAX = 64;
+    /// How long the completion of a Write waits for another record, so that it needs no sync of its own.
+    static final long POSTPONE_MILLIS = 1_000;
 
     private final TransactionStore store;
     private final Transitions transitions;
@@ -35,6 +36,9 @@ final class Endings {
     private final Map<TransactionalId, NavigableSet<TopicPartition>> overdue = new HashMap<>();
     private final Map<TopicPartition, Integer> overdueWrites = new HashMap<>();
     private int overdueWritesTogether;
+    /// The writers whose markers are written, and whose state does not say so yet.
+    private final List<TransactionalId> postponed = new ArrayList<>();
+    private long postponedUntilMillis;
 
     Endings(TransactionStore store, Transitions transitions) {
         this.store = store;
@@ -84,8 +88,10 @@ final class Endings {
         return pause.settle(changes);
     }
 
-    OptionalLong pauseEndMillis() {
-        return pause.deadlineMillis();
+    long nextTickMillis() {
+        return Math.min(
+                pause.deadlineMillis().orElse(Long.MAX_VALUE),
+                postponed.isEmpty() ? Long.MAX_VALUE : postponedUntilMillis);
     }
 
     private boolean commits(TransactionalId id) {
@@ -117,6 +123,36 @@ final class Endings {
             changes.put(written.id(), state.in(new Phase.Idle(), changes.now().wallMillis()));
         }
         return new TransactionReply.Done();
+    }
+
+    /// As [#written] for a committed Write, but leaves the record to [#completePostponed]. If that record is lost, the
+    /// next coordinator writes the markers again, which changes nothing (P4). Returns false for any other report.
+    boolean postpone(TransactionRequest.MarkersWritten written, Changes changes) {
+        var id = written.id();
+        if (!id.isWriter() || !written.end().equals(known.get(id)) || !commits(id)) {
+            return false;
+        }
+        changed(id, Optional.empty());
+        if (postponed.isEmpty()) {
+            postponedUntilMillis = changes.now().monotonicMillis() + POSTPONE_MILLIS;
+        }
+        postponed.add(id);
+        return true;
+    }
+
+    /// Must precede each step that reads the state of a transactional id.
+    void completePostponed(Changes changes) {
+        for (var id : postponed) {
+            changes.put(
+                    id, store.existing(id).in(new Phase.Idle(), changes.now().wallMillis()));
+            changes.endPart();
+        }
+        postponed.clear();
+    }
+
+    /// Whether a request for endings has nothing to hand out.
+    boolean isQuiet() {
+        return toHandOut.isEmpty();
     }
 
     TransactionReply overdue(TransactionRequest.MarkersOverdue report) {

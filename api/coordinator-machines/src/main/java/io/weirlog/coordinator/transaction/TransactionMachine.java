@@ -109,21 +109,27 @@ public final class TransactionMachine {
         return changes.outcome();
     }
 
-    /// Returns whether the request adds to a small transaction or ends it, and no other request waits for that.
+    /// Returns whether the request is a step of a small transaction, and no other request waits for that. Only the
+    /// attempts of one request wait for the markers of a Write. The callbacks of movers may be long.
     public boolean isShort(TransactionRequest request) {
-        if (request instanceof TransactionRequest.Confirm confirm) {
-            return isShort(confirm.id(), confirm.partitions().size());
-        }
-        if (request instanceof TransactionRequest.End end) {
-            return isShort(end.id(), 0);
-        }
-        return request instanceof TransactionRequest.MarkersWritten written && isShort(written.id(), 0);
+        return switch (request) {
+            case TransactionRequest.Confirm confirm ->
+                isShort(confirm.id(), confirm.partitions().size());
+            case TransactionRequest.End end -> isShort(end.id(), 0);
+            case TransactionRequest.BeginWrite begin ->
+                begin.write().keepsAnswer()
+                        && isShort(begin.id(), begin.partitions().size());
+            case TransactionRequest.CommitWrite commit -> commit.write().keepsAnswer() && isShort(commit.id(), 0);
+            case TransactionRequest.MarkersWritten written -> isShort(written.id(), 0);
+            case TransactionRequest.TakeEndings _ -> endings.isQuiet();
+            case TransactionRequest _ -> false;
+        };
     }
 
     private boolean isShort(TransactionalId id, int addedPartitions) {
         int partitions =
                 store.find(id).map(state -> state.phase().partitions().size()).orElse(0);
-        return partitions + addedPartitions <= SHORT_PARTITIONS_MAX && !waiting.contains(id);
+        return partitions + addedPartitions <= SHORT_PARTITIONS_MAX && (id.isWriter() || !waiting.contains(id));
     }
 
     /// When a [TransactionEvent.Tick] is due, by the monotonic clock; empty before the machine answers requests.
@@ -133,7 +139,7 @@ public final class TransactionMachine {
         }
         var next = trimming ? nowMillis : expiry.nextMillis(nowMillis);
         next = Math.min(next, timeouts.nextMillis().orElse(next));
-        next = Math.min(next, endings.pauseEndMillis().orElse(next));
+        next = Math.min(next, endings.nextTickMillis());
         return OptionalLong.of(Math.min(next, waiting.nextMillis().orElse(next)));
     }
 
@@ -157,6 +163,7 @@ public final class TransactionMachine {
         if (!isReady()) {
             return;
         }
+        endings.completePostponed(changes);
         for (var id : timeouts.due(nowMillis)) {
             timeouts.set(id, nowMillis + RETRY_MILLIS);
             var _ = producers.abort(id, OptionalInt.empty(), EndCause.TIMEOUT, changes);
@@ -188,8 +195,18 @@ public final class TransactionMachine {
     }
 
     private void ask(RequestNumber number, TransactionRequest request, Changes changes) {
+        if (request instanceof TransactionRequest.MarkersWritten written
+                && waiting.contains(written.id())
+                && endings.postpone(written, changes)) {
+            changes.answerAtOnce(number, new TransactionReply.Done());
+            waiting.ended(written.id()).forEach(one -> resume(one, written.end(), changes));
+            return;
+        }
         if (endings.delays(number, request, changes)) {
             return;
+        }
+        if (!(request instanceof TransactionRequest.TakeEndings)) {
+            endings.completePostponed(changes);
         }
         var reply = answer(number, request, changes);
         if (reply.isPresent()) {
@@ -198,6 +215,16 @@ public final class TransactionMachine {
             waiting.add(number, patient, nowMillis);
         }
         changes.endPart();
+    }
+
+    /// Answers the commit of a Write as soon as readers see its records (ADR 194).
+    private void resume(WaitingRequests.Waiting one, EndedTransaction end, Changes changes) {
+        if (one.request() instanceof TransactionRequest.CommitWrite commit
+                && commit.producer().equals(end.producer())) {
+            changes.answerAtOnce(one.number(), new TransactionReply.Ended(end.next(), true));
+        } else {
+            ask(one.number(), one.request(), changes);
+        }
     }
 
     /// Returns the reply, or empty if the request must wait.

@@ -104,6 +104,12 @@ final class SimCoordinators {
             log.addAll(decided.parts());
             var end = log.size();
             sim.later(5, () -> commit(end, decided.replies()));
+            var free = decided.replies().stream()
+                    .filter(reply -> !reply.restsOnRecords())
+                    .toList();
+            if (!free.isEmpty()) {
+                sim.after(1, () -> commit(0, free));
+            }
             if (event instanceof TransactionEvent.Tick || decided.parts().isEmpty()) {
                 checkReplay();
             }

@@ -120,6 +120,37 @@ class WritesTest {
                 at(10), bench.ask(WriteDone.class, begin(key(1), "ANONYMOUS")).records());
     }
 
+    private void writeAndWait(WriteKey write) {
+        var begun = bench.ask(WriteBegun.class, begin(write));
+        var commit = bench.send(
+                new TransactionRequest.CommitWrite(begun.writer(), begun.producer(), write, WRITTEN, 1_000, "ann"));
+        assertEquals(Optional.empty(), bench.reply(commit));
+        int records = bench.log.size();
+        bench.writeMarkers();
+        assertTrue(((TransactionReply.Ended) bench.reply(commit).orElseThrow()).isVisible());
+        assertEquals(records, bench.log.size(), "the answer has waited for a record");
+    }
+
+    @Test
+    void aCompletionIsRecordedWithTheNextRequestOrAfterASecond() {
+        writeAndWait(key(1));
+        int records = bench.log.size();
+        bench.pass(Endings.POSTPONE_MILLIS);
+        assertEquals(records + 1, bench.log.size());
+        writeAndWait(key(2));
+        assertEquals(
+                TransactionalId.ofWriter(key(1).request()),
+                bench.ask(WriteBegun.class, begin(key(3))).writer());
+    }
+
+    @Test
+    void theNextCoordinatorRepeatsTheMarkersOfAnUnrecordedCompletion() {
+        writeAndWait(key(1));
+        bench.failOver();
+        assertEquals(Outcome.COMMIT, bench.writeMarkers().getFirst().end().outcome());
+        assertEquals(new WriteDone(WRITTEN), bench.ask(WriteDone.class, begin(key(1))));
+    }
+
     @Test
     void aCommitThatIsSentAgainIsAnsweredAsTheFirst() {
         var begun = bench.ask(WriteBegun.class, begin(key(1)));

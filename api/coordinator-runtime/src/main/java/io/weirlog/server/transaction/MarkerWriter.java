@@ -33,6 +33,9 @@ public final class MarkerWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerWriter.class);
 
     static final int MARKERS_MAX = 1_000;
+    /// The thread that reports this many markers also passes them on to the coordinator, which does not block.
+    private static final int MARKERS_FEW_MAX = 16;
+
     private static final Backoff BACKOFF = new Backoff(20, 1_000);
     /// After this many attempts the coordinator learns which partitions lack the marker.
     private static final int ATTEMPTS_OVERDUE = 3;
@@ -179,7 +182,7 @@ public final class MarkerWriter {
                         .whenCompleteAsync(
                                 (results, failure) -> answered(
                                         some, attempt, failure == null ? results : List.of(), why.apply(failure)),
-                                executor);
+                                some.size() <= MARKERS_FEW_MAX ? Runnable::run : executor);
             }
         }
 

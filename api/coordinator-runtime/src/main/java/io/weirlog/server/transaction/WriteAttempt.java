@@ -100,7 +100,7 @@ final class WriteAttempt {
                 .setFindOnly(refusal.isPresent())
                 .build();
         return shared.calls()
-                .call(TransactionRpcs.BEGIN_WRITE.again(this::wanted), wanted(begin), millisLeft())
+                .callShort(TransactionRpcs.BEGIN_WRITE.again(this::wanted), wanted(begin), millisLeft())
                 .whenComplete((_, _) -> begun.run())
                 .thenComposeAsync(
                         answer -> switch (answer.getAnswerCase()) {
@@ -244,7 +244,7 @@ final class WriteAttempt {
                 .setWaitMillisMax((int) Math.min(VISIBLE_MILLIS_MAX, millisLeft() / 2))
                 .build();
         return shared.calls()
-                .call(TransactionRpcs.COMMIT_WRITE, commit, millisLeft())
+                .callFromHere(TransactionRpcs.COMMIT_WRITE, commit, millisLeft())
                 .thenApply(answer ->
                         response(written).setVisible(answer.getVisible()).build())
                 .exceptionallyCompose(failure -> {
