@@ -59,7 +59,7 @@ public final class RequestDecoder {
     private static final int PIECE_BYTES = 400 << 10;
 
     private static final int OBJECT_BYTES = 100;
-    /// An append's encoded batch stays outside the heap.
+    /// An append's encoded batch stays outside the heap, unless the append is in a list.
     private static final String PAYLOAD_FIELD = "batch";
 
     private final long messagesMax;
@@ -275,8 +275,9 @@ public final class RequestDecoder {
     /// Counts the objects that parsing creates: nested messages, the strings and bytes of lists, and unknown fields,
     /// which protobuf retains. Lists of numbers become arrays. Stops once the limit is exceeded.
     ///
-    /// @param payloadBytes gets the size of the encoded batches
-    private long count(CodedInputStream input, Descriptor type, long before, int depth, AtomicLong payloadBytes)
+    /// @param payloadBytes gets the size of the encoded batches; null within a list
+    private long count(
+            CodedInputStream input, Descriptor type, long before, int depth, @Nullable AtomicLong payloadBytes)
             throws IOException {
         long found = before;
         int openGroups = 0;
@@ -293,14 +294,15 @@ public final class RequestDecoder {
                 input.skipField(tag);
             } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth < DEPTH_MAX) {
                 int outer = input.pushLimit(input.readRawVarint32());
-                found = count(input, field.getMessageType(), found + 1, depth + 1, payloadBytes);
+                found = count(
+                        input, field.getMessageType(), found + 1, depth + 1, field.isRepeated() ? null : payloadBytes);
                 input.skipRawBytes(Math.max(0, input.getBytesUntilLimit()));
                 input.popLimit(outer);
             } else {
                 found += field.isRepeated() && !field.isPackable() ? 1 : 0;
                 int start = input.getTotalBytesRead();
                 input.skipField(tag);
-                if (field.getName().equals(PAYLOAD_FIELD)) {
+                if (payloadBytes != null && field.getName().equals(PAYLOAD_FIELD)) {
                     payloadBytes.addAndGet(input.getTotalBytesRead() - start);
                 }
             }
