@@ -18,9 +18,26 @@ from support import DEADLINE, LoggingTest
 from weirlog._proto import admin_pb2, cluster_pb2, common_pb2, producer_pb2, queue_pb2, status_pb2, transactions_pb2
 
 
+class StreamedAppend:
+    """Stands for the call of one append on a Produce stream. `refuse` fails only that append."""
+
+    class RefusedError(Exception):
+        pass
+
+    def __init__(self, stream: grpc.ServicerContext) -> None:
+        self.stream, self.add_callback, self.abort = stream, stream.add_callback, stream.abort
+
+
 def refuse(
     call: grpc.ServicerContext, code: str, reason: str, metadata: dict[str, str] | None = None, delay_ms: int = 0
 ) -> None:
+    if isinstance(call, StreamedAppend):
+        metadata = dict(metadata or {})
+        outcome = "APPEND_OUTCOME_" + metadata.pop("outcome", "NOT_APPENDED")
+        problem = common_pb2.Problem(reason=f"ERROR_REASON_{reason}", metadata=metadata)
+        if delay_ms:
+            problem.retry_delay.FromMilliseconds(delay_ms)
+        raise call.RefusedError(producer_pb2.AppendFailure(problem=problem, outcome=outcome))
     status = status_pb2.Status()
     status.details.add(
         type_url="/google.rpc.ErrorInfo",
@@ -50,9 +67,17 @@ class FakeBroker:
         self.jobs: queue.Queue[common_pb2.Record] = queue.Queue()
         self.settlements: list[queue_pb2.Settlement] = []
         self.resume_tokens: list[bytes] = []
-        # Whether the next turn of a Work stream announces a stop.
+        # Whether the next turn of a Work or Produce stream announces a stop.
         self.drains = False
-        # These functions run before the methods that they are named for.
+        self.limits = producer_pb2.ProduceInitialized(
+            max_in_flight_appends=256, max_request_bytes=8 << 20, grouped=True
+        )
+        # The number of appends in each message of the Produce streams.
+        self.groups: list[int] = []
+        self.throttle_seconds = 0
+        self.puts: list[queue_pb2.PutRequest] = []
+        self.refused_tickets: set[bytes] = set()
+        # These functions run before the methods that they are named for. Each append of a stream counts as "Append".
         self.before: dict[str, Callable[[grpc.ServicerContext], object]] = {}
         self.start(credentials)
 
@@ -61,7 +86,7 @@ class FakeBroker:
         return [record.value.decode() for record in self.records]
 
     def start(self, credentials: grpc.ServerCredentials | None = None) -> None:
-        self._server = server = grpc.server(ThreadPoolExecutor(8), [self])
+        self._server = server = grpc.server(ThreadPoolExecutor(16), [self])
         port = (
             server.add_secure_port(self.address, credentials) if credentials else server.add_insecure_port(self.address)
         )
@@ -98,19 +123,25 @@ class FakeBroker:
             "Take": self._take,
         }
 
-        def admit(call: grpc.ServicerContext) -> None:
+        def admit(call: grpc.ServicerContext, method: str = method, *, is_streamed: bool = False) -> None:
             self.calls.append(method)
             own = {"weirlog-cluster-id": self.name, "weirlog-cluster-identity": self.identity}
             if any(headers.get(key, text) != text for key, text in own.items()):
                 refuse(call, "FAILED_PRECONDITION", "CLUSTER_MISMATCH")
-            if method == "Check" or self.site:
+            if method == "Check" or (self.site and not is_streamed):
                 call.send_initial_metadata([("weirlog-cluster-identity", self.identity), ("weirlog-site", self.site)])
             if method == "Check":
                 return
             if self.token and headers.get("authorization") != f"Bearer {self.token}":
                 refuse(call, "UNAUTHENTICATED", "LOGIN_REFUSED")
             if before := self.before.get(method):
-                before(call)
+                before(StreamedAppend(call) if is_streamed else call)
+
+        def produce(requests: Iterator[bytes], call: grpc.ServicerContext) -> Iterator[bytes]:
+            admit(call)
+            parsed = map(producer_pb2.ProduceRequest.FromString, requests)
+            for response in self._produce(parsed, call, lambda: admit(call, "Append", is_streamed=True)):
+                yield response.SerializeToString()
 
         def work(requests: Iterator[bytes], call: grpc.ServicerContext) -> Iterator[bytes]:
             admit(call)
@@ -125,8 +156,8 @@ class FakeBroker:
                 self._check_topic(producer_pb2.AppendRequest.FromString(request).topic, call)
             return answers[method](request).SerializeToString()
 
-        if method == "Work":
-            return grpc.stream_stream_rpc_method_handler(work)
+        if method in ("Work", "Produce"):
+            return grpc.stream_stream_rpc_method_handler(work if method == "Work" else produce)
         return grpc.unary_unary_rpc_method_handler(serve) if method in answers else None
 
     def _check_topic(self, topic: str, call: grpc.ServicerContext) -> None:
@@ -150,6 +181,35 @@ class FakeBroker:
         leader = {"address": self.advertised or self.address}
         return producer_pb2.AppendResponse(results=[{"appended": {"base_offset": offset}, "leader": leader}])
 
+    def _produce(
+        self, requests: Iterator[producer_pb2.ProduceRequest], call: grpc.ServicerContext, admit: Callable[[], None]
+    ) -> Iterator[producer_pb2.ProduceResponse]:
+        for request in requests:
+            if request.HasField("initial"):
+                yield producer_pb2.ProduceResponse(initial=self.limits)
+                continue
+            if self.throttle_seconds:
+                yield producer_pb2.ProduceResponse(throttled={"delay": {"seconds": self.throttle_seconds}})
+            if self.drains:
+                yield producer_pb2.ProduceResponse(draining={})
+            appends, results = list(request.appends) if self.limits.grouped else [request.append], []
+            self.groups.append(len(appends))
+            for append in appends:
+                try:
+                    admit()
+                    self._check_topic(append.topic, StreamedAppend(call))
+                    (result,) = self._append(
+                        producer_pb2.AppendRequest(records=append.records).SerializeToString()
+                    ).results
+                except StreamedAppend.RefusedError as refusal:
+                    result = producer_pb2.AppendResult(failure=refusal.args[0])
+                result.correlation_id = append.correlation_id
+                results.append(result)
+            if self.limits.grouped:
+                yield producer_pb2.ProduceResponse(results={"results": results})
+            else:
+                yield producer_pb2.ProduceResponse(result=results[0])
+
     def _write(self, request: bytes) -> transactions_pb2.WriteResponse:
         answer = transactions_pb2.WriteResponse()
         for one in transactions_pb2.WriteRequest.FromString(request).records:
@@ -157,9 +217,12 @@ class FakeBroker:
         return answer
 
     def _put(self, request: bytes) -> queue_pb2.PutResponse:
-        for record in queue_pb2.PutRequest.FromString(request).records:
+        self.puts.append(put := queue_pb2.PutRequest.FromString(request))
+        if put.ticket in self.refused_tickets:
+            return queue_pb2.PutResponse(ticket_refused=True)
+        for record in put.records:
             self.jobs.put(record)
-        return queue_pb2.PutResponse()
+        return queue_pb2.PutResponse(ticket=b"%d" % len(self.puts) if put.HasField("ticket") else b"")
 
     def _take(self, request: bytes) -> queue_pb2.TakeResponse:
         return queue_pb2.TakeResponse(jobs=self._lease(queue_pb2.TakeRequest.FromString(request).queue))

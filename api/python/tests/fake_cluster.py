@@ -5,7 +5,7 @@ import itertools
 import queue
 import socket
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from math import inf
 from typing import Any
@@ -14,7 +14,7 @@ import grpc
 
 from fake_broker import FakeBroker
 from model_broker import Log, ModelBroker
-from weirlog._proto import cluster_pb2, queue_pb2
+from weirlog._proto import cluster_pb2, producer_pb2, queue_pb2
 from weirlog._proto import consumer_pb2 as pb
 
 
@@ -83,7 +83,7 @@ class Node(FakeBroker):
             return grpc.unary_stream_rpc_method_handler(self._watch)
         if method == "Consume":
             return grpc.stream_stream_rpc_method_handler(self._consume)
-        if method == "Work":
+        if method in ("Work", "Produce"):
             return super().service(details)
         handler = super().service(details) or self.reader.service(details)
 
@@ -119,6 +119,12 @@ class Node(FakeBroker):
                 yield message.SerializeToString()
         finally:
             self.watches.remove(messages)
+
+    def _produce(
+        self, requests: Iterator[producer_pb2.ProduceRequest], call: grpc.ServicerContext, admit: Callable[[], None]
+    ) -> Iterator[producer_pb2.ProduceResponse]:
+        self._introduce(call)
+        return super()._produce(requests, call, admit)
 
     def _work(
         self, requests: Iterator[queue_pb2.WorkRequest], call: grpc.ServicerContext

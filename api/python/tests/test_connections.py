@@ -1,6 +1,5 @@
 """Which cluster a client reaches, by which route, and with which credentials."""
 
-import asyncio
 import itertools
 import os
 import shutil
@@ -59,7 +58,9 @@ class ClusterTest(FakeBrokerTest):
 
     def test_another_cluster_gets_no_login_by_password(self) -> None:
         connection = Mock(token=None, check_cluster=AsyncMock(side_effect=Failure("CLUSTER_MISMATCH", "")))
-        self.assertRaises(Failure, asyncio.run, Login(None, "ann", "secret").apply(connection, DEADLINE))
+        with self.assertRaises(Failure) as raised:
+            self.client()._session.runtime.run(Login(None, "ann", "secret").apply(connection, DEADLINE))
+        self.assertEqual("CLUSTER_MISMATCH", raised.exception.reason)
         connection.stream.assert_not_called()
 
     def test_a_cluster_made_anew_is_followed_unless_that_is_forbidden(self) -> None:

@@ -18,7 +18,7 @@ from weirlog._lane import Lane
 from weirlog._login import Scram
 from weirlog._proto import common_pb2, producer_pb2
 from weirlog._records import encode, key_hash
-from weirlog._serialize import append_request, entry
+from weirlog._serialize import entry, field
 
 
 class ValuesTest(unittest.TestCase):
@@ -30,10 +30,10 @@ class ValuesTest(unittest.TestCase):
     def test_records_are_serialized_as_protobuf_does(self):
         data = [None, "é", *map(bytes, (0, 125, 126, 127, 128, 16_380, 16_384))]
         records = list(itertools.product(data, [None, *data[2:]], [(), {"h": None}]))
-        request = producer_pb2.AppendRequest(topic="t")
-        serialized = append_request(request, [entry(*record) for record in records])
+        request = producer_pb2.ProduceAppend()
+        serialized = field(request.RECORDS_FIELD_NUMBER, [entry(*record) for record in records])
         request.records.records.extend(encode(*record) for record in records)
-        self.assertEqual(request.SerializeToString(), serialized)
+        self.assertEqual(request.SerializeToString(), b"".join(serialized))
 
     def test_scram_gives_the_example_of_rfc_7677_and_refuses_weak_challenges(self):
         scram = Scram("user", "pencil", "rOprNGfwEbeRWgbNEkqO")
@@ -80,9 +80,8 @@ class ValuesTest(unittest.TestCase):
 
 
 class FaultyLeader:
-    """Stands for the cluster. It numbers records as a leader does, and fails at random."""
+    """Stands for the cluster and the senders. It numbers records as a leader does, and fails at random."""
 
-    address = "leader"
     follower = types.SimpleNamespace(site=0)
 
     def __init__(self, chance):
@@ -94,8 +93,8 @@ class FaultyLeader:
         except Failure as failure:
             raise failure.error(maybe_stored=failure.uncertain) from None
 
-    async def call(self, _method, request, response, *_, **_options):
-        request = producer_pb2.AppendRequest.FromString(request)
+    async def append(self, _to, append, _timeout):
+        request = producer_pb2.ProduceAppend.FromString(b"".join(append.parts))
         values, writer = [record.value for record in request.records.records], request.producer
         fault = self.chance.choice(["forget", "refuse", "lose request", "lose answer", *[None] * 8])
         if fault == "forget":
@@ -112,7 +111,7 @@ class FaultyLeader:
             self.log += values
         if fault == "lose answer":
             raise Failure("TIMED_OUT", fault, uncertain=True)
-        return response(results=[{"appended": {"base_offset": len(self.log) - len(values)}}])
+        return producer_pb2.AppendResult(appended={"base_offset": len(self.log) - len(values)})
 
 
 class LaneTest(unittest.TestCase):
@@ -120,10 +119,10 @@ class LaneTest(unittest.TestCase):
         asyncio.run(self.play(random.Random(1)))
 
     async def play(self, chance):
-        leader, lane = FaultyLeader(chance), Lane(producer_pb2.AppendRequest(), "", 1000, 0)
+        leader, lane = FaultyLeader(chance), Lane(producer_pb2.ProduceAppend(), "", 1000, 0)
         for batch in range(300):
             values = [b"bad" if chance.random() < 0.1 else b"%03d-%d" % (batch, index) for index in range(5)]
-            for count, result in await lane.deliver(leader, list(map(entry, values)), time.monotonic() + 60):
+            for count, result in await lane.deliver(leader, leader, list(map(entry, values)), time.monotonic() + 60):
                 run, values = values[:count], values[count:]
                 if isinstance(result, weirlog.Written):
                     self.assertEqual(run, leader.log[result.offset : result.offset + count])

@@ -18,7 +18,7 @@ from ._transport import Tls, Transport
 
 class ProducerOptions(TypedDict, total=False):
     compression: Compression | None
-    linger: float
+    linger: float | None
     batch_bytes: int
     buffer_bytes: int
     max_block: float

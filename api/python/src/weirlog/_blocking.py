@@ -42,12 +42,13 @@ class Producer:
         timestamp: Timestamp = None,
     ) -> Delivery:
         """Buffers a record. Waits only to look up a new topic, and while the buffer is full: see `max_block`."""
-        if key is not None:
+        if key is not None and type(key) is not bytes:
             key = to_bytes(key)
         if self._tracing:
             with TracedSend(self._tracing, topic, encode(value, key, headers, timestamp)) as traced:
                 return traced.follow(self._buffer(topic, partition, key, traced.entry))
-        return self._buffer(topic, partition, key, entry(value, key, headers, timestamp))
+        record = entry(value, key, headers, timestamp)
+        return self._core.offer(topic, partition, key, record) or self._buffer(topic, partition, key, record)
 
     def flush(self) -> None:
         """Waits for all records sent so far. Raises a failure that no Delivery has raised yet."""

@@ -16,6 +16,7 @@ from ._connection import Connection, R
 from ._connections import AVOID_SECONDS, Connections
 from ._errors import AccessError, ClosedError, NotFoundError, WeirlogError
 from ._failure import Failure
+from ._guest import is_guest, to_client_thread
 from ._handover import log
 from ._identity import Identity
 from ._login import Login
@@ -43,7 +44,7 @@ Writes = Literal["repeatable", "once"] | None
 
 
 class Cluster:
-    """Belongs to the client's thread. Times are seconds."""
+    """Belongs to the client's thread, but a guest may begin `retry`. Times are seconds."""
 
     def __init__(
         self,
@@ -61,6 +62,7 @@ class Cluster:
         self.counters = Counters()
         self.tracing: Tracing | None = None
         self.timeout = timeout
+        self.tickets: dict[str, list[bytes]] = {}
         self._bootstrap = list(addresses)
         self._same_cluster = same_cluster
         self._login = login
@@ -98,12 +100,14 @@ class Cluster:
         deadline = deadline or started + self.timeout
         limit = self.timeout if writes == "once" else _ATTEMPT_SECONDS
         attempts, maybe_stored = 0, False
+        if not (ready := is_guest() and not prefer and self._pool.ready()):
+            await to_client_thread()
         while not self._closed.is_set():
             if site not in (None, chosen_in := self.follower.site):
                 raise left().error(maybe_stored=maybe_stored)
             self.counters.retries += attempts > 0
             attempts += 1
-            connection = self._connection(prefer)
+            connection, ready = ready or self._connection(prefer), None
             try:
                 return await self._attempt(attempt, connection, started, min(deadline, monotonic() + limit))
             except Failure as caught:
@@ -189,7 +193,7 @@ class Cluster:
             return error.reason == "UNAVAILABLE"
 
     def _may_pass(self, failure: Failure, attempts: int, started: float) -> bool:
-        if failure.reason in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION"):
+        if failure.reason in ("UNKNOWN_TOPIC", "UNKNOWN_PARTITION", "TOPIC_ID_MISMATCH"):
             return monotonic() - started < _PROPAGATION_SECONDS
         if failure.reason == "TLS_FAILED" and self._pool.identity is None:
             return attempts < len(self._pool.addresses)
@@ -199,17 +203,20 @@ class Cluster:
         token, sent, site = None, False, self.follower.site
         try:
             if unverified := monotonic() - to.verified_at > METADATA_MAX_AGE:
+                await to_client_thread()
                 to.expected = None if self._may_adopt(to) else self._pool.identity
             try:
                 token = await self._login.apply(to, deadline - monotonic())
                 if unverified:
                     await self._describe(to, [], deadline - monotonic())
             except Failure as refusal:
+                await to_client_thread()
                 await self.follower.check_refusal(to, refusal, site, deadline - monotonic())
                 raise
             to.expected, sent = self._pool.identity, True
             result = await attempt(to, deadline - monotonic())
         except Failure as failure:
+            await to_client_thread()
             failure.uncertain &= sent
             if token:
                 self._login.on_failure(to, token, failure, started)

@@ -18,6 +18,7 @@ from google.protobuf.message import Message
 
 from ._call import Call
 from ._failure import Failure, of_call
+from ._guest import is_guest, to_client_thread
 from ._identity import Identity
 from ._proto import cluster_pb2
 from ._runtime import from_any_thread, under_gevent
@@ -26,9 +27,12 @@ from ._transport import Transport
 
 R = TypeVar("R", bound=Message)
 Headers = list[tuple[str, str]]
+Receiver = Callable[[R | Failure], None]
 
 _PROBE_SECONDS = 30.0
 _RECEIVE_STEPS = 4
+# A guest waits this long for its answer. Then the client's thread takes over, which notices a broker that hangs.
+_GUEST_SECONDS = 0.1
 # It needs no login, and a broker of another cluster refuses it like any call that names a cluster.
 _HEALTH_CHECK = "/grpc.health.v1.Health/Check"
 # A channel connects again unnoticed while it has no call. After this time, another process may be at its other end.
@@ -43,22 +47,26 @@ def _blocks_gevent() -> bool:
 class Stream(Generic[R]):
     """A bidirectional call. Any thread may send. The credit that the caller grants bounds the inbox."""
 
-    def __init__(self, method: grpc.StreamStreamMultiCallable, connection: "Connection", headers: Headers) -> None:
+    def __init__(
+        self, start: Callable[[Iterator[bytes]], Any], connection: "Connection", receiver: Receiver[R] | None
+    ) -> None:
+        """A `receiver` takes the place of the inbox."""
         self.connection = connection
         self.entry = entry = Call(self._fail, pinned=False)
         self._route, self._transport = connection.route, connection.transport
         self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
         self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
-        self._deliver = from_any_thread(self._inbox.put_nowait)
         self._answered = from_any_thread(lambda found: connection.note_answer(entry, found))
         self._ended = from_any_thread(lambda failure: connection.end_call(entry, failure))
-        self._call = method(self._requests(), metadata=headers)
+        self._call = start(self._requests())
         self._call.add_callback(self._transport.note_thread)
-        threading.Thread(target=self._read, name="weirlog-stream", daemon=True).start()
+        # A field would form a cycle with the receiver, and keep gRPC's objects until a garbage collection.
+        deliver = from_any_thread(receiver or self._inbox.put_nowait)
+        threading.Thread(target=self._read, args=(deliver,), name="weirlog-stream", daemon=True).start()
 
-    def send(self, request: Message | None) -> None:
+    def send(self, request: Message | bytes | None) -> None:
         """None ends the client's side."""
-        self._outbox.put(None if request is None else request.SerializeToString())
+        self._outbox.put(request.SerializeToString() if isinstance(request, Message) else request)
 
     async def receive(self, timeout: float | None) -> R:
         """Waits in steps. A call that keeps the interpreter's lock also stalls the reader, and uses up only one."""
@@ -84,7 +92,7 @@ class Stream(Generic[R]):
         while (request := self._outbox.get()) is not None:
             yield request
 
-    def _read(self) -> None:
+    def _read(self, deliver: Receiver[R]) -> None:
         self._transport.note_thread()
         end = Failure("UNAVAILABLE", f"{self.connection.address} has ended the stream")
         broken = None
@@ -92,7 +100,7 @@ class Stream(Generic[R]):
             for number, response in enumerate(self._call):
                 if not number:
                     self._answered(self._call.initial_metadata())
-                self._deliver(response)
+                deliver(response)
         except grpc.RpcError as call:
             end = broken = of_call(call, self._route)
         except ValueError:
@@ -100,7 +108,7 @@ class Stream(Generic[R]):
         finally:
             self.send(None)  # gRPC's thread would wait for further requests.
             self._ended(broken)
-            self._deliver(end)
+            deliver(end)
 
 
 class Connection:
@@ -124,6 +132,7 @@ class Connection:
         # The brokers that have named themselves in an answer. Behind a load balancer there may be several.
         self.seen: set[int] = set()
         self.answered = False
+        self._noted: Headers | None = None
         # What the last answer has said about its site, and who learns of a change.
         self.report = SiteReport()
         self.on_report: Callable[[str, SiteReport], None] | None = None
@@ -144,22 +153,14 @@ class Connection:
 
     @property
     def oldest_call_at(self) -> float:
-        return next((call.began for call in self._calls), inf)
+        return next((call.began for call in list(self._calls)), inf)
 
     async def call(
-        self,
-        method: str,
-        request: Message | bytes,
-        response: type[R],
-        timeout: float,
-        *,
-        gzip: bool = False,
-        pinned: bool = False,
+        self, method: str, request: Message, response: type[R], timeout: float, *, pinned: bool = False
     ) -> R:
-        """A `pinned` call stays at a shunned broker, because that leads its partition or it must not be repeated."""
-        encoded = request if isinstance(request, bytes) else request.SerializeToString()
+        """A `pinned` call stays at a shunned broker, because it must not be repeated."""
         headers = self._headers(self.expected)
-        call = await self._unary(f"/weirlog.v1.{method}", encoded, headers, timeout, gzip=gzip, pinned=pinned)
+        call = await self._unary(f"/weirlog.v1.{method}", request.SerializeToString(), headers, timeout, pinned=pinned)
         return response.FromString(call.result())
 
     async def check_cluster(self, timeout: float) -> None:
@@ -189,34 +190,56 @@ class Connection:
         await self._unary(_HEALTH_CHECK, b"", [], timeout)
         return self.report
 
-    async def _unary(
-        self, path: str, request: bytes, headers: Headers, timeout: float, *, gzip: bool = False, pinned: bool = False
-    ) -> Any:
+    async def _unary(self, path: str, request: bytes, headers: Headers, timeout: float, *, pinned: bool = False) -> Any:
         """Returns gRPC's call, once it has succeeded."""
-        self._check_open()
-        call = self._channel.unary_unary(path).future(
-            request, timeout=timeout, metadata=headers, compression=grpc.Compression.Gzip if gzip else None
-        )
         ends: asyncio.Queue[Failure | None] = asyncio.Queue()
-        call.add_callback(self.transport.note_thread)
-        call.add_done_callback(from_any_thread(lambda _: ends.put_nowait(None)))
-        entry, failure = self._begin(Call(ends.put_nowait, pinned=pinned)), None
+        entry, call, failure = Call(ends.put_nowait, pinned=pinned), None, None
+        # A guest's call is listed first, so that the client's thread does not close the channel under it.
+        self._calls[entry] = None
         try:
+            call = self._start(path, request, headers, timeout)
+            if is_guest() and self._is_answered_as_before(call):
+                return call
+            await to_client_thread()
+            self._on_call()
+            call.add_done_callback(from_any_thread(lambda _: ends.put_nowait(None)))
             failure = await ends.get()
             if not failure and call.code() != grpc.StatusCode.OK:
                 failure = of_call(call, self.route)
         finally:
-            call.cancel()
+            if call:
+                call.cancel()
             self.end_call(entry, failure)
         if failure:
             raise failure
         self.note_answer(entry, call.initial_metadata())
         return call
 
+    def _start(self, path: str, request: bytes, headers: Headers, timeout: float) -> Any:
+        self._check_open()
+        try:
+            call = self._channel.unary_unary(path).future(request, timeout=timeout, metadata=headers)
+        except ValueError:
+            self._check_open()  # The client may have closed meanwhile.
+            raise
+        call.add_callback(self.transport.note_thread)
+        return call
+
+    def _is_answered_as_before(self, call: Any) -> bool:
+        """Waits on the guest's thread. Only the client's thread deals with failures, and with news in the headers."""
+        try:
+            return call.exception(_GUEST_SECONDS) is None and call.initial_metadata() == self._noted
+        except (grpc.FutureTimeoutError, grpc.FutureCancelledError):
+            return False
+
     def stream(self, method: str, response: type[R]) -> Stream[R]:
         stream = self._stream(method, response, self.expected)
-        self._begin(stream.entry)
+        self.begin(stream.entry)
         return stream
+
+    def carrier(self, method: str, response: type[R], receiver: Receiver[R], *, gzip: bool) -> Stream[R]:
+        """Opens a stream that ends with the channel. Its user must `begin` and end a call for each of its requests."""
+        return self._stream(method, response, self.expected, receiver, gzip=gzip)
 
     async def open(self, method: str, initial: Message, response: type[R], timeout: float) -> tuple[Stream[R], R]:
         """Returns a stream, and the answer to its first message."""
@@ -238,8 +261,13 @@ class Connection:
         self._watches.add(stream.entry)
         return stream
 
+    def begin(self, call: Call) -> Call:
+        self._calls[call] = None
+        self._on_call()
+        return call
+
     def note_answer(self, call: Call, headers: Headers) -> None:
-        self.answered = True
+        self.answered, self._noted = True, headers
         if (broker := dict(headers).get("weirlog-broker-id", "")).isdecimal():
             call.at = int(broker)
             self.seen.add(call.at)
@@ -257,7 +285,7 @@ class Connection:
         if failure and failure.reason == "UNAVAILABLE":
             # The channel connects again by itself, perhaps to another broker.
             self.seen = {one.at for one in (*self._calls, *self._watches) if one.at is not None}
-            self.answered = bool(self.seen)
+            self.answered, self._noted = bool(self.seen), None
         elif failure and failure.reason == "DEADLINE_EXCEEDED":
             # The last word of a broker that hangs must not keep the client from one that has returned.
             for watch in list(self._watches):
@@ -283,7 +311,7 @@ class Connection:
         self.retire()
 
     def leave_site(self) -> None:
-        for call in self._calls:
+        for call in list(self._calls):
             call.on_site_left()
         self.retire()
 
@@ -309,18 +337,22 @@ class Connection:
             call.ended()
         self._on_close(self)
 
-    def _begin(self, call: Call) -> Call:
-        self._calls[call] = None
-        self._on_call()
-        return call
-
-    def _stream(self, method: str, response: type[R], cluster: Identity | None) -> Stream[R]:
+    def _stream(
+        self,
+        method: str,
+        response: type[R],
+        cluster: Identity | None,
+        receiver: Receiver[R] | None = None,
+        *,
+        gzip: bool = False,
+    ) -> Stream[R]:
         self._check_open()
         if _blocks_gevent():
             advice = "call grpc.experimental.gevent.init_gevent() after patching, and before creating a client"
             raise Failure("UNSUPPORTED", f"gevent has patched this process: {advice}")
         opener = self._channel.stream_stream(f"/weirlog.v1.{method}", response_deserializer=response.FromString)
-        return Stream(opener, self, self._headers(cluster))
+        headers, compression = self._headers(cluster), grpc.Compression.Gzip if gzip else None
+        return Stream(lambda requests: opener(requests, metadata=headers, compression=compression), self, receiver)
 
     def _headers(self, cluster: Identity | None) -> Headers:
         headers = [("weirlog-client-id", self.transport.client_id), *(cluster.headers() if cluster else ())]

@@ -21,7 +21,7 @@ AVOID_SECONDS = 30.0
 
 
 class Connections:
-    """Belongs to the client's thread, but any thread may call `usable`."""
+    """Belongs to the client's thread, but any thread may call `usable` and `ready`."""
 
     def __init__(self, addresses: Sequence[str], transport: Transport, login: Login, *, bootstrap_only: bool) -> None:
         self.addresses = list(addresses)
@@ -48,6 +48,13 @@ class Connections:
             return fenced, failed, not failed and self._is_shunned(address), self.failed_at.get(address, -inf)
 
         return min(addresses, key=rank)
+
+    def ready(self) -> Connection | None:
+        """Returns the connection to the best address, if it exists and nothing is known against its broker."""
+        address = min(self.addresses, key=lambda one: self.failed_at.get(one, -inf))
+        current = self.in_use.get(address)
+        is_sound = current and self.usable(address) and not self.watch.verdict.avoids(tuple(current.seen))
+        return current if is_sound else None
 
     def get(self, address: str) -> Connection:
         current = self.in_use.get(address)
@@ -89,7 +96,7 @@ class Connections:
         return self.addresses if self._bootstrap_only else [*dict.fromkeys(filter(None, self.addresses + advertised))]
 
     def oldest_call_at(self) -> float:
-        return min((one.oldest_call_at for one in self._open if not one.is_spare), default=inf)
+        return min((one.oldest_call_at for one in list(self._open) if not one.is_spare), default=inf)
 
     def open_spare(self, address: str) -> Connection:
         connection = Connection(address, self._transport, self.watch.call_began, self._open.discard)

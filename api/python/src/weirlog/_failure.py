@@ -87,6 +87,10 @@ class Failure(Exception):
         return kind(reason, self.message, self.metadata)
 
 
+def unanswered(route: str) -> Failure:
+    return Failure("DEADLINE_EXCEEDED", f"{route} did not answer in time: check the broker", uncertain=True)
+
+
 def of_problem(problem: common_pb2.Problem) -> Failure:
     known = common_pb2.DESCRIPTOR.enum_types_by_name["ErrorReason"].values_by_number.get(problem.reason)
     reason = known.name.removeprefix("ERROR_REASON_") if known else f"REASON_{problem.reason}"
@@ -129,7 +133,7 @@ def _of_transport(code: str, text: str, address: str) -> Failure:
     if code == "UNIMPLEMENTED":
         return Failure("UNSUPPORTED", f"{address} does not serve this call: check its port and version [{text}]")
     if code == "DEADLINE_EXCEEDED":
-        return Failure(code, f"{address} did not answer in time: check the broker and its port", uncertain=True)
+        return unanswered(address)
     # gRPC also uses these two codes for a connection that breaks in the middle of a call.
     reason = "UNAVAILABLE" if code in ("UNKNOWN", "INTERNAL") else code
     return Failure(reason, f"the call to {address} failed: {text}", uncertain=True)

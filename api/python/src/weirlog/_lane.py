@@ -19,10 +19,13 @@ from concurrent.futures import Future
 from time import monotonic
 
 from ._cluster import Cluster
+from ._connection import Connection
 from ._errors import ClosedError, OutcomeUnknownError, UnavailableError, WeirlogError
-from ._partitions import Append
+from ._partitions import written_of
 from ._proto import producer_pb2
 from ._records import Written
+from ._sender import Append, Senders
+from ._serialize import field
 
 # The results of consecutive runs of a batch's records, each with the length of its run.
 Results = list[tuple[int, Written | WeirlogError]]
@@ -44,18 +47,16 @@ class Batch:
 
 
 class Lane:
-    def __init__(self, template: producer_pb2.AppendRequest, leader: str, batch_bytes: int, site: int) -> None:
+    def __init__(self, template: producer_pb2.ProduceAppend, leader: str, batch_bytes: int, site: int) -> None:
         self.template = template
         self.batch_bytes = batch_bytes
         # The first batch stays here until it has its results. Only the open one takes records.
         self.batches: deque[Batch] = deque()
         self.open: Batch | None = None
-        self.draining = False
-        self.hurry = asyncio.Event()
         self._leader = leader
         self._site = site
-        self._name = str(uuid.uuid4())
         self._sequence = 0
+        self._rename()
         self._sending: asyncio.Task[object] | None = None
         self._aborted = False
 
@@ -65,9 +66,9 @@ class Lane:
             self._sending.cancel()
         self._aborted = True
 
-    async def deliver(self, cluster: Cluster, records: list[bytes], deadline: float) -> Results:
+    async def deliver(self, cluster: Cluster, senders: Senders, records: list[bytes], deadline: float) -> Results:
         try:
-            return [(len(records), await self._append(cluster, records, deadline))]
+            return [(len(records), await self._append(cluster, senders, records, deadline))]
         except WeirlogError as caught:
             error = type(caught)(*caught.args)  # The traceback would keep the records in memory.
         except Exception as cause:
@@ -75,18 +76,18 @@ class Lane:
         if isinstance(error, OutcomeUnknownError):
             self._rename()
         elif "not_primary" in error.metadata and self._site != cluster.follower.site:
-            return await self.deliver(cluster, records, deadline)
+            return await self.deliver(cluster, senders, records, deadline)
         elif error.reason in ("UNKNOWN_PRODUCER", "OUT_OF_ORDER_SEQUENCE") and self._sequence:
             self._rename()
-            return await self.deliver(cluster, records, deadline)
+            return await self.deliver(cluster, senders, records, deadline)
         elif error.reason in _OF_ONE_RECORD and (half := len(records) // 2):
             if error.reason == "BATCH_TOO_LARGE":
                 self.batch_bytes = min(self.batch_bytes, sum(map(len, records)) // 2)
-            first = await self.deliver(cluster, records[:half], deadline)
-            return first + await self.deliver(cluster, records[half:], deadline)
+            first = await self.deliver(cluster, senders, records[:half], deadline)
+            return first + await self.deliver(cluster, senders, records[half:], deadline)
         return [(len(records), error)]
 
-    async def _append(self, cluster: Cluster, records: list[bytes], deadline: float) -> Written:
+    async def _append(self, cluster: Cluster, senders: Senders, records: list[bytes], deadline: float) -> Written:
         if self._aborted:
             raise unsent()
         if monotonic() >= deadline:
@@ -96,12 +97,22 @@ class Lane:
             self._site, self._leader = cluster.follower.site, ""
             self.template.ClearField("topic_id")
             self._rename()
-        request = producer_pb2.AppendRequest()
-        request.CopyFrom(self.template)
-        request.producer.client_id, request.producer.base_sequence = self._name, self._sequence
-        append, self._sending = Append(request, records), asyncio.current_task()
+        head = self.template
+        head.producer.base_sequence = self._sequence
+        parts = [head.SerializeToString(), *field(head.RECORDS_FIELD_NUMBER, [b"".join(records)])]
+        append = Append(parts, self._leader, deadline)
+
+        async def attempt(to: Connection, timeout: float) -> Written:
+            result = await senders.append(to, append, timeout)
+            written = written_of(head.topic, head.partition, len(records), result)
+            self._leader = result.leader.address
+            return written
+
+        self._sending = asyncio.current_task()
         try:
-            written, self._leader = await append.send(cluster, deadline, self._leader, self._site)
+            written = await cluster.retry(
+                attempt, deadline=deadline, prefer=self._leader, writes="repeatable", site=self._site
+            )
         except asyncio.CancelledError:
             message = "the records may be stored: the producer was closed before a broker answered"
             raise (OutcomeUnknownError("CLOSED", message) if append.maybe_stored else unsent()) from None
@@ -111,7 +122,7 @@ class Lane:
         return written
 
     def _rename(self) -> None:
-        self._name = str(uuid.uuid4())
+        self.template.producer.client_id = str(uuid.uuid4())
         self._sequence = 0
 
 

@@ -11,7 +11,8 @@ from time import monotonic
 
 from ._connection import Connection
 from ._errors import TOKEN_FUNCTION_FAILED, AccessError
-from ._failure import Failure
+from ._failure import Failure, unanswered
+from ._guest import to_client_thread
 from ._proto import access_pb2
 from ._token import Token, TokenFunction
 
@@ -59,6 +60,8 @@ class Login:
     async def apply(self, connection: Connection, timeout: float) -> Token | None:
         """Returns the connection's token, unless a password has just earned it."""
         deadline = monotonic() + timeout
+        if isinstance(self._token, TokenFunction) or (self._user is not None and not connection.token):
+            await to_client_thread()
         if self._user is not None:
             await connection.check_cluster(timeout)  # A login reveals the user's name.
         token = await self._provide(connection, deadline - monotonic())
@@ -84,9 +87,7 @@ class Login:
                         scram = Scram(self._user, self._password, secrets.token_hex(24))
                         connection.token = await _log_in(connection, scram, timeout)
             except TimeoutError:
-                raise Failure(
-                    "DEADLINE_EXCEEDED", f"{connection.route} did not answer in time: check the broker"
-                ) from None
+                raise unanswered(connection.route) from None
         return None
 
     def on_failure(self, connection: Connection, token: Token, failure: Failure, started: float) -> None:

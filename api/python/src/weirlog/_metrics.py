@@ -5,12 +5,16 @@ from dataclasses import dataclass
 
 @dataclass(slots=True)
 class Counters:
-    """Only the client's thread changes them."""
+    """The client's thread changes them, and so do its guests."""
 
     records_sent: int = 0
     records_received: int = 0
     retries: int = 0
     failures: int = 0
+
+    def add_sent(self, records: int) -> None:
+        """The interpreter switches threads only at calls and loops, so no call may stand within the addition."""
+        self.records_sent += records
 
 
 @dataclass(frozen=True, kw_only=True)

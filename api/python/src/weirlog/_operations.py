@@ -17,10 +17,12 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 
 
-def run(session: Session, work: Work[T]) -> T:
+def run(session: Session, work: Work[T], *, as_guest: bool = False) -> T:
     """A program may rely on the spans of a call having ended when it returns."""
     try:
-        return session.runtime.run(work)
+        # A guest would end its spans itself, and so wait for an exporter that blocks.
+        run = session.runtime.run_as_guest if as_guest and not session.cluster.tracing else session.runtime.run
+        return run(work)
     finally:
         if session.cluster.tracing:
             drain()
@@ -35,15 +37,15 @@ async def run_async(session: Session, work: Work[T]) -> T:
 
 
 class _Operation(Generic[P, T]):
-    def __init__(self, call: Callable[Concatenate[Cluster, P], Work[T]]) -> None:
-        self._call = call
+    def __init__(self, call: Callable[Concatenate[Cluster, P], Work[T]], *, as_guest: bool = False) -> None:
+        self._call, self._as_guest = call, as_guest
 
     def method(self, *, awaits: bool) -> Callable[..., object]:
         def work(session: Session, /, *args: P.args, **kwargs: P.kwargs) -> Work[T]:
             return session.counted(lambda: self._call(session.cluster, *args, **kwargs))
 
         def blocking(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
-            return run(client._session, work(client._session, *args, **kwargs))
+            return run(client._session, work(client._session, *args, **kwargs), as_guest=self._as_guest)
 
         async def awaiting(client: BaseClient, /, *args: P.args, **kwargs: P.kwargs) -> T:
             return await run_async(client._session, work(client._session, *args, **kwargs))
@@ -64,10 +66,10 @@ class _Operation(Generic[P, T]):
 class Operations(BaseClient):
     """A direct subclass gets plain functions in place of these attributes, so that `help` and mocks work."""
 
-    write = _Operation(_write.write)
-    append = _Operation(_partitions.append)
+    write = _Operation(_write.write, as_guest=True)
+    append = _Operation(_partitions.append, as_guest=True)
     fetch = _Operation(_partitions.fetch)
-    find_offset = _Operation(_partitions.find_offset)
+    find_offset = _Operation(_partitions.find_offset, as_guest=True)
     create_topic = _Operation(_admin.create_topic)
     list_topics = _Operation(_admin.list_topics)
     describe_topic = _Operation(_admin.describe_topic)
@@ -87,9 +89,9 @@ class Operations(BaseClient):
     drop_job = _Operation(_queue_control.drop_job)
     retry_job = _Operation(_queue_control.retry_job)
     retry_all_jobs = _Operation(_queue_control.retry_all_jobs)
-    put = _Operation(_queues.put)
+    put = _Operation(_queues.put, as_guest=True)
     take = _Operation(_queues.take)
-    settle = _Operation(_queues.settle)
+    settle = _Operation(_queues.settle, as_guest=True)
 
     def __init_subclass__(cls, awaits: bool = False) -> None:
         super().__init_subclass__()

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from ._cluster import Cluster, Writes
+from ._cluster import Cluster
 from ._connection import Connection
 from ._failure import Failure, of_problem
 from ._proto import common_pb2, consumer_pb2, producer_pb2
@@ -19,7 +19,6 @@ from ._records import (
     isolation,
     start_position,
 )
-from ._serialize import append_request, entry_of
 from ._tracing import send_spans
 
 _LOOKUPS_PER_CALL = 1000
@@ -30,49 +29,14 @@ class Fetched(NamedTuple):
     next_offset: int
 
 
-class Append:
-    """One request and its retries. `head` has all fields but the records."""
-
-    def __init__(self, head: producer_pb2.AppendRequest, entries: list[bytes]) -> None:
-        self._head = head
-        self._request = append_request(head, entries)
-        self._count = len(entries)
-        self._leader = ""
-        # A caller that cancels `send` learns the outcome here.
-        self.maybe_stored = False
-
-    async def send(
-        self, cluster: Cluster, deadline: float | None = None, leader: str = "", site: int | None = None
-    ) -> tuple[Written, str]:
-        """Returns where the records are, and the leader's address."""
-        self._leader = leader
-        writes: Writes = "repeatable" if self._head.HasField("producer") else "once"
-        return await cluster.retry(self._attempt, deadline=deadline, prefer=leader, writes=writes, site=site)
-
-    async def _attempt(self, to: Connection, timeout: float) -> tuple[Written, str]:
-        before, self.maybe_stored = self.maybe_stored, True
-        try:
-            return await self._call(to, timeout)
-        except Failure as failure:
-            self.maybe_stored = before or failure.uncertain
-            raise
-
-    async def _call(self, to: Connection, timeout: float) -> tuple[Written, str]:
-        gzip = self._head.compression == common_pb2.COMPRESSION_GZIP
-        pinned = to.address == self._leader or not self._head.HasField("producer")
-        answer = await to.call(
-            "ProducerService/Append", self._request, producer_pb2.AppendResponse, timeout, gzip=gzip, pinned=pinned
-        )
-        (result,) = answer.results
-        if not result.HasField("appended"):
-            failure = of_problem(result.failure.problem)
-            failure.uncertain = result.failure.outcome != common_pb2.APPEND_OUTCOME_NOT_APPENDED
-            raise failure
-        done = result.appended
-        offset = done.base_offset if done.HasField("base_offset") else None
-        return Written(
-            self._head.topic, self._head.partition, offset, self._count, done.repeated
-        ), result.leader.address
+def written_of(topic: str, partition: int, count: int, result: producer_pb2.AppendResult) -> Written:
+    """Raises the Failure of an append that has not succeeded."""
+    if not result.HasField("appended"):
+        failure = of_problem(result.failure.problem)
+        failure.uncertain = result.failure.outcome != common_pb2.APPEND_OUTCOME_NOT_APPENDED
+        raise failure
+    done = result.appended
+    return Written(topic, partition, done.base_offset if done.HasField("base_offset") else None, count, done.repeated)
 
 
 async def append(
@@ -90,13 +54,20 @@ async def append(
     the call is not repeated after a lost answer, and raises OutcomeUnknownError.
     """
     request = producer_pb2.AppendRequest(topic=topic, partition=partition, expected_base_offset=expected_offset)
-    encoded = encode_all(records)
+    request.records.SetInParent()
+    (encoded := request.records.records).extend(encode_all(records))
     if sequence:
         request.producer.client_id, request.producer.base_sequence = sequence
+
+    async def attempt(to: Connection, timeout: float) -> Written:
+        response = producer_pb2.AppendResponse
+        (result,) = (await to.call("ProducerService/Append", request, response, timeout, pinned=not sequence)).results
+        return written_of(topic, partition, len(encoded), result)
+
     # A broker refuses a repeated sequence whose headers differ, so such records carry no trace context.
     with send_spans(cluster.tracing, {topic: [] if sequence else encoded}):
-        written, _ = await Append(request, list(map(entry_of, encoded))).send(cluster)
-    cluster.counters.records_sent += written.count
+        written = await cluster.retry(attempt, writes="repeatable" if sequence else "once")
+    cluster.counters.add_sent(written.count)
     return written
 
 

@@ -4,11 +4,10 @@ A record whose topic is not looked up in time is parked. Later records of that t
 """
 
 import asyncio
+import functools
 import operator
-import threading
 from collections import deque
 from collections.abc import Iterable
-from concurrent.futures import Future
 from time import monotonic
 from typing import get_args
 
@@ -17,11 +16,13 @@ from ._cluster import METADATA_MAX_AGE
 from ._delivery import Delivery, Parked, Unreported
 from ._errors import BufferFullError, NotFoundError, RecordTooLargeError, WeirlogError, closed
 from ._handover import log
-from ._lane import Batch, Lane, Results, Topic, unsent
+from ._lane import Batch, Lane, Topic, unsent
 from ._lookups import Lookups
+from ._outbox import LINGER_SECONDS, Outbox
 from ._proto import cluster_pb2, producer_pb2
 from ._records import Compression, key_hash
 from ._runtime import Runtime, check_fork, check_positive, wait_for
+from ._sender import Senders
 from ._session import Session
 
 # The memory of a buffered record beyond its bytes, roughly.
@@ -31,6 +32,9 @@ _PARKED_SECONDS = 0.1
 # A lookup gets this long despite `max_block` unless all brokers have failed, so that `send` reports a missing topic.
 _ANSWER_SECONDS = 2.0
 _IDLE_TOPIC_SECONDS = 5 * METADATA_MAX_AGE
+# Hashing a key costs more than all other work for a record. The cache takes at most about 10 MB.
+_CACHED_KEY_BYTES_MAX = 128
+_cached_key_hash = functools.lru_cache(1 << 15)(key_hash)
 
 
 class ProducerCore:
@@ -39,21 +43,21 @@ class ProducerCore:
         session: Session,
         *,
         compression: Compression | None = None,
-        linger: float = 0.002,
+        linger: float | None = None,
         batch_bytes: int = 1_000_000,
         buffer_bytes: int = 32 << 20,
         max_block: float = 30,
         delivery_timeout: float = 120,
     ) -> None:
         check_positive(batch_bytes=batch_bytes, buffer_bytes=buffer_bytes, delivery_timeout=delivery_timeout)
-        if not (0 <= linger < delivery_timeout and max_block >= 0):
+        if not (0 <= (LINGER_SECONDS if linger is None else linger) < delivery_timeout and max_block >= 0):
             raise ValueError("linger and max_block must not be negative, and linger must be below delivery_timeout")
         if compression not in (None, *get_args(Compression)):
             raise ValueError(f"compression must be one of {get_args(Compression)} or None, not {compression!r}")
         self.runtime = session.runtime
         self._session = session
         self._compression = f"COMPRESSION_{(compression or 'unspecified').upper()}"
-        self._linger, self._max_block, self._delivery_timeout = linger, max_block, delivery_timeout
+        self._max_block, self._delivery_timeout = max_block, delivery_timeout
         self._batch_bytes, self._buffer_bytes = batch_bytes, buffer_bytes
         self._room = asyncio.Event()
         self._lookups = Lookups(session.cluster, self._on_found)
@@ -61,10 +65,12 @@ class ProducerCore:
         self._closing: asyncio.Task[None] | None = None
         self._progress_at = 0.0
         self._gave_up = False
-        # The lock guards the fields below, and the batches of all lanes.
-        self._lock = threading.Lock()
+        self._senders = Senders(gzip=compression == "gzip")
+        self._outbox = Outbox(session.runtime, linger, self._deliver)
+        self.hurry = self._outbox.hurry
+        # The lock also guards the fields below.
+        self._lock = self._outbox.lock
         self._topics: dict[str, Topic] = {}
-        self._busy: set[Lane] = set()
         self.buffered_bytes = 0
         self._parked: dict[str, deque[Parked]] = {}
         self._closed = False
@@ -79,7 +85,9 @@ class ProducerCore:
         size = len(entry) + _RECORD_OVERHEAD
         if size > self._buffer_bytes:
             raise RecordTooLargeError("RECORD_TOO_LARGE", f"the record needs {size} bytes: raise buffer_bytes")
-        hashed = key_hash(key) if key is not None and partition is None else None
+        hashed = None
+        if key is not None and partition is None:
+            hashed = _cached_key_hash(key) if len(key) <= _CACHED_KEY_BYTES_MAX else key_hash(key)
         with self._lock:
             if self._closed:
                 raise closed("producer")
@@ -145,16 +153,17 @@ class ProducerCore:
         try:
             await closing
         finally:
+            self._senders.close()
             self._session.writers.discard(self)
 
     def _give_up(self) -> None:
-        queues: list[Iterable[Batch]] = [*self._parked.values(), *(lane.batches for lane in self._busy)]
+        queues: list[Iterable[Batch]] = [*self._parked.values(), *(lane.batches for lane in self._outbox.busy)]
         if not self._gave_up and (count := sum(len(batch.records) for queue in queues for batch in queue)):
             log.warning("the producer closes with %d records that no broker has acknowledged", count)
         self._gave_up = True
         self._lookups.close()
         self.hurry()
-        for lane in self._busy:
+        for lane in self._outbox.busy:
             lane.abort()
 
     async def _await_topic(self, name: str, partition: int | None, started: float) -> bool:
@@ -227,23 +236,8 @@ class ProducerCore:
                 failed += 1
         return failed
 
-    def hurry(self) -> list[Future[Results]]:
-        """Ends the lingering of all batches, and returns the last future of each lane."""
-        with self._lock:
-            for lane in self._busy:
-                lane.open = None
-                lane.hurry.set()
-            return [lane.batches[-1].future for lane in self._busy if lane.batches]
-
     def _open_batch(self, topic: Topic, lane: Lane) -> Batch:
-        if lane in self._busy:
-            self.runtime.soon(lane.hurry.set)
-        else:
-            self.runtime.submit(self._drain(topic, lane))
-            self._busy.add(lane)
-        batch = Batch()
-        lane.batches.append(batch)
-        lane.open = batch
+        batch = self._outbox.open_batch(lane)
         if batch.created - topic.looked_up > METADATA_MAX_AGE:
             topic.looked_up = batch.created
             # If the lookup fails, the known partitions still serve.
@@ -251,38 +245,23 @@ class ProducerCore:
             self.runtime.submit(self._lookups.find(lane.template.topic, batch.created, deadline))
         return batch
 
-    async def _drain(self, topic: Topic, lane: Lane) -> None:
-        if lane.draining:
-            return  # A KeyboardInterrupt in `_open_batch` can start a second task.
-        lane.draining = True
-        while batch := self._next_batch(lane):
-            lane.hurry.clear()
-            if batch is lane.open and (left := batch.created + self._linger - monotonic()) > 0:
-                await wait_for(lane.hurry, left)
-            with self._lock:
-                if batch is lane.open:
-                    lane.open = None
-            results = await lane.deliver(self._session.cluster, batch.records, batch.created + self._delivery_timeout)
-            for count, result in results:
-                if isinstance(result, WeirlogError):
+    async def _deliver(self, lane: Lane, batch: Batch) -> None:
+        cluster, name = self._session.cluster, lane.template.topic
+        results = await lane.deliver(cluster, self._senders, batch.records, batch.created + self._delivery_timeout)
+        for count, result in results:
+            if isinstance(result, WeirlogError):
+                # The topic may have been replaced, and its successor forgotten.
+                if (topic := self._topics.get(name)) and lane in topic.lanes:
                     topic.doubted |= result.reason in ("UNKNOWN_TOPIC", "TOPIC_ID_MISMATCH")
-                    self._note_failure(lane.template.topic, count, result)
-                else:
-                    self._session.cluster.counters.records_sent += count
-                    self._progress_at = monotonic()
-            with self._lock:
-                lane.batches.popleft()
-                self.buffered_bytes -= batch.bytes
-            self._room.set()
-            batch.future.set_result(results)
-        lane.draining = False
-
-    def _next_batch(self, lane: Lane) -> Batch | None:
+                self._note_failure(name, count, result)
+            else:
+                cluster.counters.add_sent(count)
+                self._progress_at = monotonic()
         with self._lock:
-            if lane.batches:
-                return lane.batches[0]
-            self._busy.discard(lane)
-            return None
+            self._outbox.remove_batch(lane)
+            self.buffered_bytes -= batch.bytes
+        self._room.set()
+        batch.future.set_result(results)
 
     def _note_failure(self, name: str, count: int, error: WeirlogError) -> None:
         if not self._gave_up:
@@ -294,7 +273,7 @@ class ProducerCore:
         with self._lock:
             now = monotonic()
             for known, idle in list(self._topics.items()):
-                if now - idle.looked_up > _IDLE_TOPIC_SECONDS and self._busy.isdisjoint(idle.lanes):
+                if now - idle.looked_up > _IDLE_TOPIC_SECONDS and self._outbox.busy.isdisjoint(idle.lanes):
                     del self._topics[known]
             topic, site = self._topics.get(name), self._session.cluster.follower.site
             # After a move the lanes stay, so that no record overtakes those that wait in them.
@@ -304,7 +283,7 @@ class ProducerCore:
             for lane in topic.lanes:
                 lane.template.topic_id = topic.id
             for added in found.partitions[len(topic.lanes) :]:
-                template = producer_pb2.AppendRequest(
+                template = producer_pb2.ProduceAppend(
                     topic=name, topic_id=topic.id, partition=added.partition, compression=self._compression
                 )
                 topic.lanes.append(Lane(template, added.leader.address, self._batch_bytes, site))

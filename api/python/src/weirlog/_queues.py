@@ -11,6 +11,7 @@ from ._failure import of_problem
 from ._handover import log
 from ._proto import queue_pb2 as pb
 from ._records import Data, NewRecord, Record, decode, duration, encode_all
+from ._tickets import call_with_ticket
 from ._tracing import send_spans
 
 JobOutcome = Literal["done", "retry", "bury", "extend", "release"]
@@ -113,8 +114,11 @@ async def put(cluster: Cluster, topic: str, *records: NewRecord | Data, delay: f
         topic=topic, records=encode_all(records), delay=duration(delay or None), request_id=new_request_id()
     )
     with send_spans(cluster.tracing, {topic: request.records}):
-        await cluster.call("QueueService/Put", request, pb.PutResponse, writes="repeatable")
-    cluster.counters.records_sent += len(records)
+        if delay:
+            await cluster.call("QueueService/Put", request, pb.PutResponse, writes="repeatable")
+        else:
+            await call_with_ticket(cluster, topic, "QueueService/Put", request, pb.PutResponse)
+    cluster.counters.add_sent(len(records))
 
 
 async def take(

@@ -9,9 +9,10 @@ from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
 from math import inf
 from time import monotonic
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar, TypeVar, cast
 
 from ._errors import ClosedError, ForkedError, closed
+from ._failure import Failure
 from ._forks import NativeThreads
 from ._handover import ClientThread, hand_over
 
@@ -131,6 +132,27 @@ class Runtime:
             work.close()  # Submitted work would send its request before it is cancelled.
             raise RuntimeError(_WAIT_IN_CALLBACK)
         future = self.submit(work)
+        try:
+            return self.wait(future)
+        finally:
+            future.cancel()
+
+    def run_as_guest(self, work: Work[T]) -> T:
+        """As `run`, but the work begins on this thread: see `_guest.py`."""
+        if self.forked or self._stopped or isinstance(threading.current_thread(), ClientThread):
+            return self.run(work)
+        try:
+            while True:
+                work.send(None)
+                with self._lock:
+                    # After a close, only the work itself knows whether it has written anything.
+                    if not self._stopped:
+                        future = self.submit(work)
+                        break
+        except StopIteration as end:
+            return cast(T, end.value)
+        except Failure as failure:
+            raise failure.error() from None
         try:
             return self.wait(future)
         finally:

@@ -5,7 +5,7 @@ A message object for each record would be copied into the request, and measured 
 
 import functools
 
-from ._proto import common_pb2, producer_pb2
+from ._proto import common_pb2
 from ._records import Data, Headers, Timestamp, encode, to_bytes
 
 _ENTRY = common_pb2.RecordList.RECORDS_FIELD_NUMBER
@@ -31,6 +31,12 @@ def _value_prefix(length: int) -> bytes:
     return _prefix(_ENTRY, len(inner) + length) + inner
 
 
+@functools.lru_cache(4096)
+def _keyed_prefixes(key_length: int, length: int) -> tuple[bytes, bytes]:
+    of_key, of_value = _prefix(_KEY, key_length), _prefix(_VALUE, length)
+    return _prefix(_ENTRY, len(of_key) + key_length + len(of_value) + length) + of_key, of_value
+
+
 def entry_of(record: common_pb2.Record) -> bytes:
     body = record.SerializeToString()
     return _prefix(_ENTRY, len(body)) + body
@@ -43,10 +49,10 @@ def entry(value: Data, key: bytes | None = None, headers: Headers = (), time: Ti
         return entry_of(encode(data, key, headers, time))
     if key is None:
         return _value_prefix(len(data)) + data
-    head = _prefix(_KEY, len(key)) + key + _prefix(_VALUE, len(data))
-    return _prefix(_ENTRY, len(head) + len(data)) + head + data
+    of_key, of_value = _keyed_prefixes(len(key), len(data))
+    return b"".join((of_key, key, of_value, data))
 
 
-def append_request(head: producer_pb2.AppendRequest, entries: list[bytes]) -> bytes:
-    prefix = _prefix(producer_pb2.AppendRequest.RECORDS_FIELD_NUMBER, sum(map(len, entries)))
-    return b"".join([head.SerializeToString(), prefix, *entries])
+def field(number: int, parts: list[bytes]) -> list[bytes]:
+    """Returns the parts of a message field. They stay apart, so that nested fields are copied only once."""
+    return [_prefix(number, sum(map(len, parts))), *parts]

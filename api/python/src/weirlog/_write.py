@@ -6,11 +6,15 @@ from collections.abc import Mapping, Sequence
 from ._base_consumer import BaseConsumer
 from ._cluster import Cluster
 from ._errors import WeirlogError
+from ._guest import to_client_thread
 from ._proto import transactions_pb2 as pb
 from ._queues import Job
 from ._reading import lost
 from ._records import Data, NewRecord, Written, encode_all
+from ._tickets import call_with_ticket
 from ._tracing import send_spans
+
+_WRITE = "TransactionService/Write"
 
 
 async def write(
@@ -28,6 +32,8 @@ async def write(
     consumer = commit._core if commit else None
     if consumer and (consumer.subscription.auto_commit or consumer.session.cluster is not cluster):
         raise ValueError("`commit` must be a consumer of this client with a group and auto_commit=False")
+    if consumer:
+        await to_client_thread()
     try:
         request = _request(records, done, request_id or uuid.uuid4())
         offsets = consumer.offsets_to_write() if consumer else {}
@@ -49,8 +55,11 @@ async def write(
             return []
         # A broker refuses a repeated request id whose headers differ, so such records carry no trace context.
         with send_spans(cluster.tracing, {one.topic: [] if request_id else one.records for one in request.records}):
-            answer = await _send(cluster, request, consumer.streams.site if consumer and offsets else None)
-        cluster.counters.records_sent += sum(one.record_count for one in answer.records)
+            if len(request.records) == 1 and not (offsets or done or request_id):
+                answer = await call_with_ticket(cluster, request.records[0].topic, _WRITE, request, pb.WriteResponse)
+            else:
+                answer = await _send(cluster, request, consumer.streams.site if consumer and offsets else None)
+        cluster.counters.add_sent(sum(one.record_count for one in answer.records))
     except BaseException:
         if consumer:
             consumer.rewind()
@@ -66,7 +75,7 @@ async def _send(cluster: Cluster, request: pb.WriteRequest, site: int | None) ->
     """A member's offsets are valid only in its `site`, so such a write waits for no other primary."""
     try:
         return await cluster.retry(
-            lambda to, timeout: to.call("TransactionService/Write", request, pb.WriteResponse, timeout),
+            lambda to, timeout: to.call(_WRITE, request, pb.WriteResponse, timeout),
             writes="repeatable",
             expected=None if site is None else "POLICY_VIOLATION",
             site=site,

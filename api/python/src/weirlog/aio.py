@@ -57,7 +57,7 @@ class Producer:
         timestamp: Timestamp = None,
     ) -> Delivery:
         """Buffers a record; await the Delivery for its result. A cancelled `send` has buffered nothing."""
-        if key is not None:
+        if key is not None and type(key) is not bytes:
             key = to_bytes(key)
         if self._tracing:
             with TracedSend(self._tracing, topic, encode(value, key, headers, timestamp)) as traced:

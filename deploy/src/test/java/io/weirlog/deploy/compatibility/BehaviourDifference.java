@@ -67,6 +67,10 @@ record BehaviourDifference(Cause cause, String reason, List<Change> changes) {
                     new Change("java: default of producer batchBytes", "131072", "1000000")),
             of(
                     Cause.CLIENT,
+                    "a lone record leaves at once",
+                    new Change("python: default of producer linger", "0.002", "None")),
+            of(
+                    Cause.CLIENT,
                     "baggage can hold personal data, so Node stores it only on request",
                     new Change("node-sources: default of cluster traceBaggage", "true", "off")));
 
