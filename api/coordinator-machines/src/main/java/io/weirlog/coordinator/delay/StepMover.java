@@ -2,6 +2,7 @@ package io.weirlog.coordinator.delay;
 
 import io.weirlog.common.TopicId;
 import io.weirlog.common.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ import java.util.function.Function;
 public final class StepMover {
     /// Parcels that become ready within this time share a transaction.
     private static final long PAUSE_MILLIS = 200;
+    /// The same for parcels that are due, because somebody waits for them.
+    private static final long DUE_PAUSE_MILLIS = 10;
+    /// A due parcel overtakes those that wait ahead of it, which are filed anew. These two limit that in one move.
+    private static final int OVERTAKEN_PARCELS_MAX = 128;
+    private static final int OVERTAKEN_BYTES_MAX = 64 << 10;
     /// The first parcel is read again after this time, because the clock may jump or its topic may be deleted.
     private static final long WAIT_MILLIS_MAX = 10_000;
     /// Bounds the search for the last checkpoint in a step from which no parcel has moved for a long time.
@@ -77,7 +83,7 @@ public final class StepMover {
         if ((!loaded || inFlight.isPresent()) && !load(stable)) {
             return new Action.Wait(stable, WAIT_MILLIS_MAX);
         }
-        count(stable);
+        count(stable, nowMillis);
         backlogCounted |= countedOffset >= stable;
         noteOpenings();
         if (nowMillis >= nextLookMillis || nextLookMillis - nowMillis > WAIT_MILLIS_MAX) {
@@ -180,7 +186,7 @@ public final class StepMover {
         return last;
     }
 
-    private void count(long stable) {
+    private void count(long stable, long nowMillis) {
         for (int pages = 0; pages < COUNTED_PAGES_MAX && countedOffset < stable; pages++) {
             var page = log.read(countedOffset);
             for (var entry : page.entries()) {
@@ -189,7 +195,7 @@ public final class StepMover {
                         tally.add(held.parcel());
                         arrivedRecords += held.parcel().content().count();
                         arrivedOffset = held.offset() + 1;
-                        noteOrder(held);
+                        noteOrder(held, nowMillis);
                         bytesSinceCheckpoint += Tally.storedBytes(held.parcel());
                     }
                     case StepLog.Checkpoint _ -> bytesSinceCheckpoint = 0;
@@ -199,13 +205,14 @@ public final class StepMover {
         }
     }
 
-    private void noteOrder(StepLog.Held held) {
+    private void noteOrder(StepLog.Held held, long nowMillis) {
         long leaveMillis = DelaySteps.leaveMillis(step, held, held.enteredMillis());
         if (leaveMillis + DISORDER_MILLIS < latestLeaveMillis) {
             misfiledOffset = held.offset();
             latestLeaveMillis = leaveMillis;
         }
         latestLeaveMillis = Math.max(latestLeaveMillis, leaveMillis);
+        nextLookMillis = Math.min(nextLookMillis, Math.max(leaveMillis, nowMillis + DUE_PAUSE_MILLIS));
     }
 
     /// Files all parcels anew when a closed topic opens, because its overdue ones would wait for minutes more.
@@ -227,36 +234,88 @@ public final class StepMover {
         closed = still;
     }
 
-    /// Takes parcels until one is not ready or the move is full, and sets the time of the next check.
+    /// Takes the parcels that are ready, and sets the time of the next check.
     private Move plan(long stable, long nowMillis) {
-        var move = new Move(cursor, stored);
-        while (move.checkpoint().cursor() < stable) {
-            var page = log.read(move.checkpoint().cursor());
+        var plan = new Plan(nowMillis);
+        long offset = cursor;
+        while (offset < stable) {
+            var page = log.read(offset);
             for (var entry : page.entries()) {
-                if (entry instanceof StepLog.Held held && !take(held, move, nowMillis)) {
-                    move.advanceTo(held.offset());
-                    return move;
+                if (entry instanceof StepLog.Held held && !plan.consider(held)) {
+                    return plan.end(held.offset());
                 }
             }
-            move.advanceTo(page.next());
+            offset = page.next();
         }
-        nextLookMillis = nowMillis + PAUSE_MILLIS;
-        return move;
+        return plan.end(offset);
     }
 
-    private boolean take(StepLog.Held held, Move move, long nowMillis) {
-        var target = targets.apply(held.parcel().address());
-        long waitMillis =
-                held.offset() < misfiledOffset ? 0 : DelaySteps.leaveMillis(step, held, nowMillis) - nowMillis;
-        if (waitMillis > 0
-                && !(target instanceof Target.Deleted
-                        || target instanceof Target.Restored
-                        || target instanceof Target.Superseded)) {
-            nextLookMillis =
-                    nowMillis + Math.clamp(waitMillis, move.taken().isEmpty() ? 1 : PAUSE_MILLIS, WAIT_MILLIS_MAX);
-            return false;
+    private final class Plan {
+        private final long nowMillis;
+        private final Move move = new Move(cursor, stored);
+        /// The parcels that were considered and not taken, in their order.
+        private final List<StepLog.Held> waiting = new ArrayList<>();
+
+        private int parcelsLeft = OVERTAKEN_PARCELS_MAX;
+        private long bytesLeft = OVERTAKEN_BYTES_MAX;
+        private boolean isFull;
+
+        Plan(long nowMillis) {
+            this.nowMillis = nowMillis;
         }
-        nextLookMillis = nowMillis;
-        return move.add(held, target, nowMillis);
+
+        /// Returns whether a later parcel could still be taken.
+        boolean consider(StepLog.Held held) {
+            boolean isReady = waiting.isEmpty() ? mayLeave(held) : dueMillis(held) <= nowMillis;
+            waiting.add(held);
+            if (!isReady) {
+                bytesLeft -= Tally.storedBytes(held.parcel());
+                // Filing a postponed parcel anew would lengthen its next wait.
+                return --parcelsLeft >= 0 && bytesLeft >= 0 && held.parcel().postponements() == 0;
+            }
+            while (!waiting.isEmpty()) {
+                var first = waiting.getFirst();
+                isFull = !move.add(first, targets.apply(first.parcel().address()), nowMillis);
+                if (isFull) {
+                    return false;
+                }
+                waiting.removeFirst();
+            }
+            return true;
+        }
+
+        private boolean mayLeave(StepLog.Held held) {
+            var target = targets.apply(held.parcel().address());
+            return held.offset() < misfiledOffset
+                    || DelaySteps.leaveMillis(step, held, nowMillis) <= nowMillis
+                    || target instanceof Target.Deleted
+                    || target instanceof Target.Restored
+                    || target instanceof Target.Superseded;
+        }
+
+        /// A postponed parcel is in no hurry.
+        private static long dueMillis(StepLog.Held held) {
+            return held.parcel().postponements() > 0
+                    ? Long.MAX_VALUE
+                    : held.parcel().dueMillis();
+        }
+
+        /// @param offset where the search has ended
+        Move end(long offset) {
+            if (waiting.isEmpty()) {
+                move.advanceTo(offset);
+                nextLookMillis = nowMillis + PAUSE_MILLIS;
+                return move;
+            }
+            move.advanceTo(waiting.getFirst().offset());
+            boolean pauses = !move.taken().isEmpty();
+            long leaveMillis = DelaySteps.leaveMillis(step, waiting.getFirst(), nowMillis);
+            long dueMillis = waiting.stream().mapToLong(Plan::dueMillis).min().orElseThrow();
+            long lookMillis = Math.min(dueMillis, Math.max(leaveMillis, nowMillis + (pauses ? PAUSE_MILLIS : 0)));
+            nextLookMillis = isFull
+                    ? nowMillis
+                    : nowMillis + Math.clamp(lookMillis - nowMillis, pauses ? DUE_PAUSE_MILLIS : 1, WAIT_MILLIS_MAX);
+            return move;
+        }
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the simulator of delays, also with known bugs put back. The long run is `-Dweirlog.delay.seeds=50000`.
@@ -57,6 +58,34 @@ class DelaySimTest {
         sim.run(42_000);
         assertEquals(250, sim.counted());
         assertTrue(sim.latenessMillisMax() <= 1_200, () -> sim.latenessMillisMax() + " ms late");
+    }
+
+    /// The mixed delays put jobs behind others that are due later.
+    @ParameterizedTest
+    @CsvSource({"200, 1", "1000, 1", "7700, 1", "1, 1000", "1, 40000"})
+    void jobsAreAtMostTenMillisecondsLate(int delayMillisMin, int spreadMillis) {
+        var sim = new DelaySim(1, DelaySim.Bug.NONE);
+        var random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            sim.put(i % 4, delayMillisMin + random.nextInt(spreadMillis));
+            sim.run(random.nextInt(40));
+        }
+        sim.run(delayMillisMin + spreadMillis + 10);
+        assertTrue(sim.latenessMillisMax() <= 10, () -> sim.latenessMillisMax() + " ms late");
+        assertEquals(0, sim.counted());
+    }
+
+    @Test
+    void overtakingCopiesLittleOfALargeBacklog() {
+        var sim = new DelaySim(1, DelaySim.Bug.NONE);
+        var random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            sim.put(i % 1_000, 1 + random.nextInt(1_000));
+            sim.run(i % 5 / 4);
+        }
+        sim.run(2_200);
+        assertEquals(0, sim.counted());
+        assertTrue(sim.copies() <= 8 * 5_000, () -> sim.copies() + " copies");
     }
 
     @Test

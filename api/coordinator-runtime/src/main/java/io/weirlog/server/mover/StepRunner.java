@@ -27,7 +27,7 @@ final class StepRunner implements Runnable {
     /// Warnings begin only at this many failures, because every leader change causes a few.
     private static final int FAILURES_QUIET = 10;
     /// Records that arrive within this time are read together.
-    private static final long GATHER_MILLIS = 50;
+    private static final long GATHER_MILLIS = 10;
     /// Moved records are deleted only this often, because each deletion costs a sync on all replicas.
     private static final long DELETION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
