@@ -12,6 +12,8 @@ import { fromMillis } from './wire';
 import { WorkLedger } from './work-ledger';
 
 const HOUR_MS = 3_600_000;
+/** While jobs wait, results gather for this time, because each message costs the broker a commit. */
+const GATHER_MS = 4;
 
 /** The job is done when the handler returns, and retried if it throws. */
 export type JobHandler = (job: Job) => unknown;
@@ -50,6 +52,8 @@ export class Worker {
   #stream?: Stream<'QueueService/Work', Connection>;
   #stopTimer?: NodeJS.Timeout;
   #flushing?: NodeJS.Immediate;
+  #gathering?: NodeJS.Timeout;
+  #turnEndMs = 0;
   #connected = false;
   #losses = 0;
   #hasSucceeded = false;
@@ -71,6 +75,7 @@ export class Worker {
     this.ended = this.#run().finally(() => {
       forget();
       clearTimeout(this.#stopTimer);
+      this.#ledger.stopping = true;
     });
     this.ended.catch(() => cluster.counters.failures++);
   }
@@ -115,7 +120,8 @@ export class Worker {
   async #serve() {
     const { signal } = this.#life;
     const { resumeToken } = this.#ledger;
-    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold: fromMillis(this.#maxHoldMs), resumeToken };
+    const maxHold = fromMillis(this.#maxHoldMs);
+    const initial = { queue: this.queue, clientId: this.cluster.clientId, maxHold, resumeToken, leaseAhead: true };
     const [stream, first] =
       await this.cluster.retry((broker, limits) => broker.open('QueueService/Work', { initial }, limits), { signal });
     this.#connected = true;
@@ -133,8 +139,8 @@ export class Worker {
     const { jobs, settled, draining } = message;
     this.#ledger.received(message);
     for (const leased of jobs?.jobs ?? []) {
-      const job = toJob(this.queue, leased);
-      if (this.#ledger.arrived(job)) void this.#handle(job);
+      this.#ledger.arrived(toJob(this.queue, leased), performance.now());
+      this.#begin();
     }
     if (settled) {
       this.#losses = 0;
@@ -147,6 +153,10 @@ export class Worker {
     }
     if (draining) this.#stream?.cancel();
     this.#flushSoon();
+  }
+
+  #begin(): void {
+    for (let job; (job = this.#ledger.begin(performance.now()));) void this.#handle(job);
   }
 
   async #handle(job: Job): Promise<void> {
@@ -162,7 +172,9 @@ export class Worker {
       this.#ledger.finished(job, this.#failed(job, thrown));
     }
     clearTimeout(overdue);
-    this.#flushSoon();
+    // Handlers that never wait for I/O must leave turns to the event loop, or no result would be sent.
+    if (this.#ledger.hasWaiting && performance.now() < this.#turnEndMs) this.#begin();
+    else this.#flushSoon();
   }
 
   #warnOfHang(job: Job): void {
@@ -193,6 +205,10 @@ export class Worker {
     if (this.#flushing) return;
     this.#flushing = setImmediate(() => {
       this.#flushing = undefined;
+      this.#turnEndMs = performance.now() + GATHER_MS;
+      this.#begin();
+      clearTimeout(this.#gathering);
+      if (this.#ledger.hasWaiting) this.#gathering = setTimeout(() => this.#flushSoon(), GATHER_MS);
       for (let update; this.#stream && (update = this.#ledger.nextUpdate());) this.#stream.send({ update });
       if (this.#ledger.isDrained) this.#life.abort(closed('worker'));
     });

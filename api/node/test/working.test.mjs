@@ -37,6 +37,28 @@ brokerTest('running jobs survive a lost connection', {}, async ({ t, client, top
   assert.deepEqual({ running, done, ready }, { running: 4, done: 4, ready: 4 });
 });
 
+brokerTest('jobs that were leased ahead go back when a fast handler hangs', {}, async ({ client, topic, fill }) => {
+  await client.queues.create(topic, { leaseMs: 3_600_000 });
+  await fill(numbers(2000));
+  const stop = new AbortController();
+  let begun = 0;
+  let hangs = false;
+  const worker = client.work(topic, async () => {
+    if (++begun % 100 > 0) return;
+    // The handler stops at the first job behind which others wait.
+    hangs = (await client.queues.describe(topic)).ready < 2000 - begun;
+    if (hangs) await once(stop.signal, 'abort');
+  }, { signal: stop.signal });
+  await eventually(async () => {
+    const { leased, done } = await client.queues.describe(topic);
+    return hangs && leased === 1 && done === begun - 1;
+  });
+  stop.abort();
+  await worker;
+  const [next] = await client.queues.take(topic);
+  assert.deepEqual([Number(next.offset), next.attempt], [begun, 1]);
+});
+
 brokerTest('write settles a job only once', {}, async ({ client, topic, warnings }) => {
   await Promise.all([client.queues.create(topic), client.topics.create(`${topic}-out`)]);
   await client.queues.put(topic, { value: 'v' });

@@ -192,6 +192,49 @@ class WorkerTest(BrokerTest):
         worker.result()
         self.assertEqual(["slow", "slow", "suspect"], finished)
 
+    def test_jobs_that_were_leased_ahead_go_back_when_a_fast_handler_hangs(self):
+        client, name = self.client, self.name
+        client.create_queue(name, lease=3600)
+        client.put(name, *["a"] * 2000)
+        hung, end = [], threading.Event()
+
+        def handle(job):
+            # The worker has received a job after this one.
+            if not hung and job.record.offset > 500 and client.metrics().records_received > job.record.offset + 1:
+                hung.append(job.record.offset)
+                end.wait(DEADLINE)
+
+        with ThreadPoolExecutor(1) as threads, client:
+            worker = threads.submit(client.work, name, handle)
+            until(lambda: hung and (queue := client.describe_queue(name)).leased == 1 and queue.done == hung[0])
+            end.set()
+            until(lambda: client.describe_queue(name).done == 2000)
+        worker.result()
+
+    def test_no_job_begins_after_a_handler_has_stopped_the_client(self):
+        for module in weirlog, weirlog.aio:
+            name, begun = f"{self.name}-{module.__name__}", []
+            self.client.create_queue(name)
+            self.client.put(name, *["a"] * 1000)
+            client = module.Client(ADDRESS)
+
+            def handle(job, client=client, begun=begun):
+                begun.append(job.record.offset)
+                if len(begun) == 500:
+                    client.stop()
+
+            async def work(client=client, name=name, handle=handle):
+                async with client:
+                    await client.work(name, handle)
+
+            if module is weirlog:
+                with client:
+                    client.work(name, handle)
+            else:
+                asyncio.run(work())
+            queue = self.client.describe_queue(name)
+            self.assertEqual((list(range(500)), 500, 0), (begun, queue.done, queue.leased))
+
     def test_a_worker_whose_queue_is_deleted_fails(self):
         self.client.create_queue(self.name)
         self.client.put(self.name, "a")
@@ -220,7 +263,7 @@ class WorkerTest(BrokerTest):
     def test_a_worker_that_cannot_start_its_handler_releases_the_job_and_stops(self):
         self.client.create_queue(self.name)
         self.client.put(self.name, "a")
-        with patch("weirlog._handlers.HandlerThreads.start", side_effect=RuntimeError("no thread")):
+        with patch("weirlog._handoff.HandlerThreads.start", side_effect=RuntimeError("no thread")):
             self.assertRaisesRegex(RuntimeError, "no thread", self.client.work, self.name, print)
         self.assertEqual([1], [job.attempt for job in self.client.take(self.name)])
 

@@ -12,7 +12,8 @@ from ._blocking_consumer import Consumer
 from ._closing import close_blocking, keep_interruption
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
-from ._handlers import Handled, HandlerThreads, check_handler, check_returned, failed
+from ._handlers import Handled, check_handler, check_returned, failed
+from ._handoff import HandlerThreads
 from ._operations import Operations, run
 from ._producer import ProducerCore
 from ._queues import Job, settlement

@@ -2,11 +2,7 @@
 
 import functools
 import inspect
-import threading
-from collections.abc import Callable
-from concurrent.futures import Future
 from numbers import Real
-from queue import SimpleQueue
 from typing import NamedTuple
 
 from ._handover import log
@@ -88,36 +84,3 @@ def failed(job: Job, raised: BaseException) -> Handled:
         raised, reason = cause, f"{type(raised).__name__} is not usable: {cause!r}"
     log.error("attempt %d of %s failed", job.attempt, name_of(job), exc_info=raised)
     return Handled(settlement(job, "retry", reason=reason), raised if isinstance(raised, NotRunError) else None)
-
-
-class HandlerThreads:
-    """Runs a blocking handler on daemon threads.
-
-    A ThreadPoolExecutor refuses work once the main thread has ended, and a hung handler would keep its process alive.
-    """
-
-    def __init__(self, handle: Callable[[Job], Handled], limit: int) -> None:
-        self._handle = handle
-        self._unstarted = limit
-        self._jobs: SimpleQueue[tuple[Job, Future[Handled]] | None] = SimpleQueue()
-
-    def start(self, job: Job) -> Future[Handled]:
-        if self._unstarted > 0:
-            threading.Thread(target=self._serve, name="weirlog-job", daemon=True).start()
-            self._unstarted -= 1
-        result: Future[Handled] = Future()
-        self._jobs.put((job, result))
-        return result
-
-    def close(self) -> None:
-        self._jobs.put(None)
-
-    def _serve(self) -> None:
-        while taken := self._jobs.get():
-            job, result = taken
-            if result.set_running_or_notify_cancel():
-                try:
-                    result.set_result(self._handle(job))
-                except BaseException as raised:  # A logging handler has failed.
-                    result.set_exception(raised)
-        self.close()  # The next thread ends too.

@@ -19,10 +19,16 @@ _OF_LOGIN = {"NOT_LOGGED_IN", "LOGIN_REFUSED"}
 
 class WorkLane:
     def __init__(
-        self, cluster: Cluster, queue: str, on_job: Callable[["WorkLane", Job], None], on_change: Callable[[], None]
+        self,
+        cluster: Cluster,
+        queue: str,
+        on_job: Callable[["WorkLane", Job], None],
+        on_change: Callable[[], None],
+        *,
+        lease_ahead: bool,
     ) -> None:
         self.ledger = WorkLedger(0)
-        self._cluster, self._queue = cluster, queue
+        self._cluster, self._queue, self._lease_ahead = cluster, queue, lease_ahead
         self._on_job, self._on_change = on_job, on_change
         self._stream: Stream[pb.WorkResponse] | None = None
         # The number of streams that have ended since the last job or heartbeat.
@@ -50,6 +56,7 @@ class WorkLane:
         """The stream opens without credit, so an attempt that fails strands no job."""
         token = self.ledger.resume_token
         initial = pb.WorkInitial(queue=self._queue, client_id=self._cluster.client_id, resume_token=token)
+        initial.lease_ahead = self._lease_ahead
         return await to.open("QueueService/Work", pb.WorkRequest(initial=initial), pb.WorkResponse, timeout)
 
     async def _work(self, stream: Stream[pb.WorkResponse], response: pb.WorkResponse) -> None:

@@ -2,7 +2,7 @@
 
 a job is                              when its stream ends
 leased, but not received              the next stream gives it back, by the resume token
-running                               the next stream takes over its lease
+running, or waiting for a handler     the next stream takes over its lease
 finished, and unsent or unconfirmed   the next stream sends its result
 """
 
@@ -30,13 +30,18 @@ class _Entry(NamedTuple):
 class WorkLedger:
     def __init__(self, concurrency: int) -> None:
         self.stopping = False
+        # Waiting jobs were released. So are those that still arrive, until the cancellation of the credit is confirmed.
+        self.releasing = False
         self.resume_token = b""
         self.concurrency = concurrency
         self._running: dict[int, Job] = {}
         self._unsent: deque[_Entry] = deque()
         self._unconfirmed: dict[int, list[_Entry]] = {}
+        # It is negative if the broker has leased ahead of it.
         self._credit = 0
-        self._last_update_id = 0
+        # The broker may send jobs, which it may do even without credit.
+        self._granted = False
+        self._last_update_id = self._last_cancel_id = 0
         # A stream with credit has ended, and neither a job nor a heartbeat has arrived since.
         self._stalled = False
 
@@ -48,7 +53,7 @@ class WorkLedger:
     @property
     def is_drained(self) -> bool:
         """Whether the worker has stopped, holds no job, and can get no more."""
-        return self.is_idle and not (self._credit or self._unsent or self._unconfirmed)
+        return self.is_idle and not (self._granted or self._unsent or self._unconfirmed)
 
     def count_running(self) -> int:
         return len(self._running)
@@ -64,8 +69,13 @@ class WorkLedger:
             self._stalled = False
 
     def arrived(self, job: Job) -> None:
-        self._credit = max(0, self._credit - 1)
+        if self._granted:
+            self._credit -= 1
         self._running[id(job)] = job
+
+    def congested(self) -> None:
+        """Takes no more jobs until a handler is free."""
+        self.releasing |= self._granted
 
     def finished(self, job: Job, result: pb.Settlement) -> None:
         del self._running[id(job)]
@@ -78,13 +88,17 @@ class WorkLedger:
             if size > _UPDATE_BYTES_MAX:
                 break
             entries.append(self._unsent.popleft())
-        # Credit follows the last result, so the stream never holds more jobs than may run.
-        credit = 0 if self.stopping or self._unsent else max(0, self.concurrency - len(self._running) - self._credit)
-        cancels = self.stopping and self._credit > 0
+        pauses = self.stopping or self.releasing
+        # Credit follows the last result, so the broker never counts on a handler whose job it still holds.
+        credit = 0 if pauses or self._unsent else max(0, self.concurrency - len(self._running) - self._credit)
+        cancels = pauses and self._granted
         if not (entries or credit or cancels):
             return None
         self._credit = 0 if cancels else self._credit + credit
+        self._granted = not cancels and (self._granted or credit > 0)
         self._last_update_id += 1
+        if cancels:
+            self._last_cancel_id = self._last_update_id
         self._unconfirmed[self._last_update_id] = entries
         settlements = [entry.settlement for entry in entries]
         return pb.WorkUpdate(
@@ -93,6 +107,7 @@ class WorkLedger:
 
     def confirmed(self, answer: pb.WorkSettled) -> list[tuple[str, common_pb2.Problem]]:
         """Returns the names of the jobs whose results were refused, with the causes."""
+        self.releasing &= self._granted or answer.update_id < self._last_cancel_id
         # The handler's own `write` may still hold its job.
         held = common_pb2.ERROR_REASON_TRANSACTION_IN_PROGRESS
         refused = {one.receipt: one.problem for one in answer.refused if one.problem.reason != held}
@@ -104,7 +119,7 @@ class WorkLedger:
         ]
 
     def stream_ended(self) -> None:
-        if self._credit:
+        if self._credit > 0:
             if self._stalled:
                 # A job that breaks each stream must use up its attempts, or it would block the worker for ever.
                 self.resume_token = b""
@@ -112,6 +127,7 @@ class WorkLedger:
         takeovers = [_Entry(name_of(job), settlement(job, "extend")) for job in self._running.values()]
         self._unsent = deque(self._results() + takeovers)
         self._unconfirmed.clear()
+        self._granted = self.releasing = False
         self._credit = 0
 
     def _results(self) -> list[_Entry]:

@@ -1,18 +1,17 @@
 """Runs a handler for the jobs of a queue.
 
-The broker extends the leases and runs suspects alone. A worker asks only for as many jobs as it can begin at once.
+The broker extends the leases, runs suspects alone, and leases ahead of the credit while the handlers are fast.
 A stream holds a limited number of jobs. So a full lane only finishes its jobs, and a new one takes the further jobs.
 """
 
 import asyncio
 import math
 from collections.abc import Callable
-from concurrent.futures import Future
 from time import monotonic
 
 from ._closing import GRACE_SECONDS, CloseLimit
 from ._errors import UnavailableError
-from ._handlers import Handled
+from ._handoff import Handoff, Held, Outcome
 from ._handover import log
 from ._proto import queue_pb2 as pb
 from ._queues import Job, name_of, settlement
@@ -24,6 +23,10 @@ _JOBS_PER_STREAM_MAX = 10_000
 _PATIENCE_SECONDS_MIN = 1.0
 # The brokers stop extending a lease after this time.
 _HOLD_SECONDS = 3600.0
+# The longest wait of a job that the broker has leased ahead.
+_WAIT_SECONDS_MAX = 0.1
+# While jobs wait, results gather for this time, because each message costs the broker a commit.
+_GATHER_SECONDS = 0.004
 
 
 def _warn_of_hang(job: Job) -> None:
@@ -31,9 +34,9 @@ def _warn_of_hang(job: Job) -> None:
 
 
 class Worker:
-    """`start` begins the handler outside the client's thread."""
+    """`start` has a handler begin the next waiting job, outside the client's thread."""
 
-    def __init__(self, session: Session, queue: str, start: Callable[[Job], Future[Handled]], concurrency: int) -> None:
+    def __init__(self, session: Session, queue: str, start: Callable[[Handoff], None], concurrency: int) -> None:
         check_positive(concurrency=concurrency)
         self._session = session
         self._cluster = session.cluster
@@ -42,7 +45,8 @@ class Worker:
         # Only the last lane takes jobs.
         self._lanes: dict[WorkLane, asyncio.Task[None]] = {}
         self._tasks: set[asyncio.Task[None]] = set()
-        self._handlers: set[Future[Handled]] = set()
+        self._handoff = Handoff(lambda: self._stopping or session.stopping)
+        self._gathering: asyncio.TimerHandle | None = None
         self._stopping = self._flush_due = self._has_succeeded = False
         # A suspect waits for the handlers of the earlier lanes, at most for `_patience` seconds.
         self._earlier_over = asyncio.Event()
@@ -70,6 +74,7 @@ class Worker:
 
     async def run(self) -> None:
         self._session.add(self._session.readers, self)
+        self._handoff.wake = from_any_thread(lambda _: self._flush())
         self._add_lane()
         self._flush()
         try:
@@ -91,8 +96,6 @@ class Worker:
         for event in self._ended, self._handlers_over, self._brokers_over:
             event.set()
         self._session.readers.discard(self)
-        for handler in self._handlers:
-            handler.cancel()
         if not (count := self._count_unsettled()):
             return None
         self._cluster.counters.failures += count
@@ -113,7 +116,8 @@ class Worker:
         return task
 
     def _add_lane(self) -> None:
-        lane = WorkLane(self._cluster, self._queue, self._on_job, self._flush_soon)
+        is_alone = self._concurrency <= _JOBS_PER_STREAM_MAX
+        lane = WorkLane(self._cluster, self._queue, self._on_job, self._flush_soon, lease_ahead=is_alone)
         self._lanes[lane] = self._spawn(self._serve(lane, connected=bool(self._lanes)))
 
     async def _serve(self, lane: WorkLane, *, connected: bool) -> None:
@@ -140,36 +144,31 @@ class Worker:
         self._flush_soon()
 
     def _begin(self, lane: WorkLane, job: Job) -> None:
-        if not (self._stopping or self._session.stopping):
-            try:
-                self._handlers.add(handler := self._start(job))
-            except RuntimeError as cause:
-                # A worker without threads or an event loop stops, or it would use up the attempts of every job.
-                self._fail(cause)
-            else:
-                overdue = asyncio.get_running_loop().call_later(_HOLD_SECONDS, _warn_of_hang, job)
-                handler.add_done_callback(from_any_thread(lambda done: self._on_handled(lane, job, done, overdue)))
-                return
-        lane.ledger.finished(job, settlement(job, "release"))
+        if self._stopping or self._session.stopping or lane.ledger.releasing:
+            lane.ledger.finished(job, settlement(job, "release"))
+            return
+        begin_by = monotonic() + _WAIT_SECONDS_MAX if lane.ledger.count_running() > self._concurrency else math.inf
+        overdue = asyncio.get_running_loop().call_later(_HOLD_SECONDS, _warn_of_hang, job)
+        self._handoff.waiting.append(Held(lane, job, begin_by, overdue))
+        try:
+            self._start(self._handoff)
+        except RuntimeError as cause:
+            # A worker without threads or an event loop stops, or it would use up the attempts of every job.
+            self._fail(cause)
 
-    def _on_handled(self, lane: WorkLane, job: Job, handler: Future[Handled], overdue: asyncio.TimerHandle) -> None:
-        overdue.cancel()
-        self._handlers.discard(handler)
-        if handler.cancelled():
-            result = settlement(job, "release")
-        elif raised := handler.exception():
-            if isinstance(raised, KeyboardInterrupt | SystemExit):
+    def _result(self, job: Job, outcome: Outcome) -> pb.Settlement:
+        if outcome is None:
+            return settlement(job, "release")
+        if isinstance(outcome, BaseException):
+            if isinstance(outcome, KeyboardInterrupt | SystemExit):
                 self.wake()  # An async handler has ended the program's loop.
-            log.error("attempt %d of %s failed", job.attempt, name_of(job), exc_info=raised)
-            result = settlement(job, "retry", reason=type(raised).__name__)
-        else:
-            result, not_run = handler.result()
-            self._has_succeeded |= result.outcome == pb.JOB_OUTCOME_DONE
-            # A handler that has done other jobs is wrong only for some, and those fail alone.
-            if not_run and not self._has_succeeded:
-                self._fail(not_run)
-        lane.ledger.finished(job, result)
-        self._flush_soon()
+            log.error("attempt %d of %s failed", job.attempt, name_of(job), exc_info=outcome)
+            return settlement(job, "retry", reason=type(outcome).__name__)
+        self._has_succeeded |= outcome.result.outcome == pb.JOB_OUTCOME_DONE
+        # A handler that has done other jobs is wrong only for some, and those fail alone.
+        if outcome.not_run and not self._has_succeeded:
+            self._fail(outcome.not_run)
+        return outcome.result
 
     def _flush_soon(self) -> None:
         """The results of one turn of the event loop share a message."""
@@ -182,6 +181,7 @@ class Worker:
         self._stopping |= self._session.stopping
         if self._ended.is_set() or not self._lanes:
             return
+        self._collect()
         self._share_concurrency()
         for lane in self._lanes:
             lane.flush()
@@ -189,6 +189,20 @@ class Worker:
             self._handlers_over.set()
         if all(lane.ledger.is_drained for lane in self._lanes):
             self._brokers_over.set()
+
+    def _collect(self) -> None:
+        handoff, ledger = self._handoff, next(reversed(self._lanes)).ledger
+        handoff.listen()
+        if is_late := handoff.is_late():
+            ledger.congested()
+        for held, outcome in handoff.collect(with_waiting=is_late or self._stopping):
+            held.overdue.cancel()
+            held.lane.ledger.finished(held.job, self._result(held.job, outcome))
+        if self._gathering:
+            self._gathering.cancel()
+        if ledger.count_running() > self._concurrency:
+            handoff.gathers = True
+            self._gathering = asyncio.get_running_loop().call_later(_GATHER_SECONDS, self._flush)
 
     def _share_concurrency(self) -> None:
         running = [lane.ledger.count_running() for lane in self._lanes]

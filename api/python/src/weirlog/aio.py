@@ -1,6 +1,7 @@
 """The asyncio interface. Records, options and errors are those of the package `weirlog`."""
 
 import asyncio
+import contextlib
 import functools
 import inspect
 from collections.abc import Awaitable, Callable, Sequence
@@ -14,6 +15,7 @@ from ._closing import close_async, keep_interruption
 from ._consumer import ConsumerCore
 from ._delivery import Delivery, TracedSend
 from ._handlers import Handled, check_handler, check_returned, failed
+from ._handoff import HandlerTasks
 from ._operations import Operations, run_async
 from ._producer import ProducerCore
 from ._queues import Job, settlement
@@ -127,17 +129,15 @@ class Client(Operations, awaits=True):
                 return failed(job, raised)
             return Handled(settlement(job, "done"))
 
-        loop = asyncio.get_running_loop()
-        worker = Worker(
-            self._session, queue, lambda job: asyncio.run_coroutine_threadsafe(handle(job), loop), concurrency
-        )
-        running = self._session.runtime.submit(worker.run())
-        try:
-            with waking_for_signals():
-                await asyncio.shield(asyncio.wrap_future(running))
-        finally:
-            if not running.done():
-                await close_async(self._session.runtime, worker.close)
+        with contextlib.closing(HandlerTasks(handle, concurrency)) as tasks:
+            worker = Worker(self._session, queue, tasks.start, concurrency)
+            running = self._session.runtime.submit(worker.run())
+            try:
+                with waking_for_signals():
+                    await asyncio.shield(asyncio.wrap_future(running))
+            finally:
+                if not running.done():
+                    await close_async(self._session.runtime, worker.close)
 
     async def close(self, timeout: float | None = None) -> None:
         """Closes the client's workers, consumers and producers within `timeout`, and then its connections."""

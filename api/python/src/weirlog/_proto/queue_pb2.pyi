@@ -658,24 +658,28 @@ class TakeResponse(_message.Message):
     def __init__(self, jobs: _Optional[_Iterable[_Union[Job, _Mapping]]] = ..., refused: _Optional[_Iterable[_Union[RefusedReceipt, _Mapping]]] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., coordinator: _Optional[_Union[_common_pb2.Leader, _Mapping]] = ...) -> None: ...
 
 class WorkInitial(_message.Message):
-    __slots__ = ["client_id", "credit", "lease", "max_bytes", "max_hold", "max_range_bytes", "queue", "resume_token"]
+    __slots__ = ["client_id", "credit", "lease", "lease_ahead", "max_bytes", "max_hold", "max_range_bytes", "prefetch", "queue", "resume_token"]
     CLIENT_ID_FIELD_NUMBER: _ClassVar[int]
     CREDIT_FIELD_NUMBER: _ClassVar[int]
+    LEASE_AHEAD_FIELD_NUMBER: _ClassVar[int]
     LEASE_FIELD_NUMBER: _ClassVar[int]
     MAX_BYTES_FIELD_NUMBER: _ClassVar[int]
     MAX_HOLD_FIELD_NUMBER: _ClassVar[int]
     MAX_RANGE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    PREFETCH_FIELD_NUMBER: _ClassVar[int]
     QUEUE_FIELD_NUMBER: _ClassVar[int]
     RESUME_TOKEN_FIELD_NUMBER: _ClassVar[int]
     client_id: str
     credit: int
     lease: _duration_pb2.Duration
+    lease_ahead: bool
     max_bytes: int
     max_hold: _duration_pb2.Duration
     max_range_bytes: int
+    prefetch: int
     queue: str
     resume_token: bytes
-    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_range_bytes: _Optional[int] = ..., resume_token: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, queue: _Optional[str] = ..., client_id: _Optional[str] = ..., credit: _Optional[int] = ..., max_bytes: _Optional[int] = ..., lease: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_hold: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., max_range_bytes: _Optional[int] = ..., resume_token: _Optional[bytes] = ..., lease_ahead: bool = ..., prefetch: _Optional[int] = ...) -> None: ...
 
 class WorkInitialized(_message.Message):
     __slots__ = ["broker_id", "coordinator", "heartbeat_interval", "lease"]

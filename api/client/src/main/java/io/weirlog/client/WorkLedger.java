@@ -60,8 +60,10 @@ final class WorkLedger {
     private final Deque<Entry> unsent = new ArrayDeque<>();
     private final Deque<Sent> unconfirmed = new ArrayDeque<>();
 
-    /// The number of jobs that the broker may still send on the current stream.
+    /// The credit that the current stream has left. It is negative if the broker has leased ahead of it.
     private int credit;
+    /// Whether the broker may send jobs, which it may do even without credit.
+    private boolean granted;
 
     private long prefetchedBytes;
     private long lastUpdateId;
@@ -70,13 +72,15 @@ final class WorkLedger {
     private boolean stopping;
     /// Whether prefetched jobs have waited too long, and no handler has returned since.
     private boolean congested;
+    /// Whether jobs that still arrive are released too, because they would overtake released ones.
+    private boolean releasing;
 
     private boolean streamHasRanges;
     private ByteString resumeToken = ByteString.EMPTY;
     /// Whether a stream with credit has ended, and neither a job nor a heartbeat has arrived since.
     private boolean stalled;
 
-    /// @param window the most jobs that are prefetched or running
+    /// @param window the most jobs that are prefetched or running, unless the broker leases ahead of the credit
     /// @param prefetchedBytesMax the prefetched size at which the credit is cancelled; jobs in flight still arrive
     WorkLedger(int window, long prefetchedBytesMax) {
         this.prefetchedBytesMax = prefetchedBytesMax;
@@ -99,12 +103,12 @@ final class WorkLedger {
     }
 
     void arrived(List<Job> jobs, long nowNanos) {
-        credit = Math.max(0, credit - jobs.size());
+        credit -= granted ? jobs.size() : 0;
         for (var job : jobs) {
             prefetched.add(new Held(job, nowNanos));
             prefetchedBytes += job.sizeBytes();
         }
-        if (stopping || congested) {
+        if (stopping || congested || releasing) {
             releasePrefetched();
         }
     }
@@ -131,6 +135,7 @@ final class WorkLedger {
             return false;
         }
         congested = true;
+        releasing = granted || isCancelling();
         releasePrefetched();
         return true;
     }
@@ -174,16 +179,18 @@ final class WorkLedger {
     /// Returns the next message for the stream; empty if there is nothing to send.
     Optional<WorkUpdate> nextUpdate() {
         // Grant credit only with the last unsent result, so that the stream never holds more jobs than the window. Also
-        // wait until half the window is free, because a small take costs nearly as much as a large one.
-        var more =
-                !wantsJobs() || prefetched.size() * 2 > window || isCancelling() || unsent.size() > UPDATE_RECEIPTS_MAX
-                        ? 0
-                        : Math.max(0, window - credit - prefetched.size() - running.size());
-        var cancels = !wantsJobs() && credit > 0;
+        // wait until half the window is free, because a small take costs nearly as much as a large one. A broker that
+        // leases ahead of the credit measures the worker's speed by it, so that credit does not wait.
+        var isHalfFull = prefetched.size() * 2 > window && credit >= 0;
+        var more = !wantsJobs() || isHalfFull || isCancelling() || unsent.size() > UPDATE_RECEIPTS_MAX
+                ? 0
+                : Math.max(0, window - credit - prefetched.size() - running.size());
+        var cancels = !wantsJobs() && granted;
         if (unsent.isEmpty() && more == 0 && !cancels) {
             return Optional.empty();
         }
         credit = cancels ? 0 : credit + more;
+        granted = !cancels && (granted || more > 0);
         var update = WorkUpdate.newBuilder()
                 .setUpdateId(++lastUpdateId)
                 .setCredit(more)
@@ -242,6 +249,7 @@ final class WorkLedger {
                 }
             }
         }
+        releasing &= granted || isCancelling();
         return late;
     }
 
@@ -252,6 +260,8 @@ final class WorkLedger {
             stalled = true;
         }
         credit = 0;
+        granted = false;
+        releasing = false;
         streamHasRanges = false;
         for (var sent : unconfirmed) {
             for (var entry : sent.entries) {
@@ -277,7 +287,7 @@ final class WorkLedger {
     }
 
     boolean wantsJobs() {
-        return !stopping && !congested && prefetchedBytes < prefetchedBytesMax;
+        return !stopping && !congested && !releasing && prefetchedBytes < prefetchedBytesMax;
     }
 
     /// Returns whether a credit cancellation is unconfirmed. Jobs that still arrive would count against new credit.
@@ -291,7 +301,7 @@ final class WorkLedger {
 
     /// Returns whether the worker has stopped, holds no job, and can get no more.
     boolean isDrained() {
-        return stopping && credit == 0 && running.isEmpty() && unsent.isEmpty() && unconfirmed.isEmpty();
+        return stopping && !granted && running.isEmpty() && unsent.isEmpty() && unconfirmed.isEmpty();
     }
 
     long settled() {

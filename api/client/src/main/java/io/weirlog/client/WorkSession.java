@@ -40,10 +40,13 @@ final class WorkSession {
     private static final long PREFETCHED_BYTES_MAX = 32 << 20;
     /// A job's hold counts from its delivery, so waiting for a handler may use up only this part of it.
     private static final int HOLD_PER_WAIT = 10;
+    /// The longest wait of a job that the broker has leased ahead because the handlers were fast.
+    private static final long AHEAD_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Connections connections;
     private final WorkerOptions options;
     private final WorkLedger ledger;
+    private final long waitNanosMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition jobArrived = lock.newCondition();
     private final Condition changed = lock.newCondition();
@@ -61,6 +64,9 @@ final class WorkSession {
         this.connections = connections;
         this.options = options;
         this.ledger = new WorkLedger(options.concurrency() + options.prefetch(), PREFETCHED_BYTES_MAX);
+        this.waitNanosMax = options.hasPrefetch()
+                ? TimeUnit.NANOSECONDS.convert(options.maxHold()) / HOLD_PER_WAIT
+                : AHEAD_WAIT_NANOS;
     }
 
     /// Waits for a job. Returns empty once the worker stops.
@@ -80,8 +86,9 @@ final class WorkSession {
 
     void finished(JobReceipt receipt, JobResult result) {
         locked(() -> {
+            var hasReleased = ledger.releaseWaiting(options.concurrency(), System.nanoTime() - waitNanosMax);
             ledger.finished(receipt, result);
-            if (ledger.isUpdateDue()) {
+            if (hasReleased || ledger.isUpdateDue()) {
                 flush();
             } else if (ledger.unsent() == 1) {
                 changed.signal();
@@ -193,7 +200,7 @@ final class WorkSession {
     private void watchHolds() {
         var nowNanos = System.nanoTime();
         var holdNanos = TimeUnit.NANOSECONDS.convert(options.maxHold());
-        if (ledger.releaseWaiting(options.concurrency(), nowNanos - holdNanos / HOLD_PER_WAIT)) {
+        if (ledger.releaseWaiting(options.concurrency(), nowNanos - waitNanosMax)) {
             flush();
         }
         for (var job : ledger.newlyOverdue(nowNanos - holdNanos)) {
@@ -247,6 +254,8 @@ final class WorkSession {
                     .setQueue(options.queue())
                     .setClientId(connections.config().clientId())
                     .setMaxRangeBytes(connections.config().maxMessageBytes())
+                    .setLeaseAhead(!options.hasPrefetch())
+                    .setPrefetch(options.prefetch())
                     .setResumeToken(ledger.resumeToken())
                     .setMaxHold(ToProto.duration(options.maxHold()));
             ClientCalls.asyncBidiStreamingCall(channel.newCall(WORK, Connection.AT_ANY_BROKER), this)

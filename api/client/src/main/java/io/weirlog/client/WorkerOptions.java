@@ -2,7 +2,7 @@ package io.weirlog.client;
 
 import java.time.Duration;
 
-/// How a [Worker] takes jobs. It holds at most `concurrency + prefetch` of them in memory.
+/// How a [Worker] takes jobs.
 ///
 /// ```
 /// WorkerOptions.builder("mail").concurrency(8).build();
@@ -14,12 +14,14 @@ public final class WorkerOptions {
     private final String queue;
     private final int concurrency;
     private final int prefetch;
+    private final boolean hasPrefetch;
     private final Duration maxHold;
 
     private WorkerOptions(Builder builder) {
         queue = builder.queue;
         concurrency = builder.concurrency;
         prefetch = builder.prefetch;
+        hasPrefetch = builder.hasPrefetch;
         maxHold = builder.maxHold;
     }
 
@@ -36,11 +38,17 @@ public final class WorkerOptions {
         return concurrency;
     }
 
-    /// How many further jobs are leased in advance; default 0. Short jobs then need not wait for the broker. No other
-    /// worker can take these jobs, and each loses an attempt if the process dies. Prefetching pauses at 32 MiB.
-    /// The worker releases them once one has waited for a tenth of [#maxHold].
+    /// How many further jobs are leased ahead, so that short jobs need not wait for the broker. No other worker can
+    /// take them, and they pause at 32 MiB. The worker releases them once one has waited for a tenth of [#maxHold].
+    ///
+    /// If it is not set, this method returns 0, and the broker chooses: it leases ahead as many jobs as the worker
+    /// finishes in about 20 ms. The worker releases those once one has waited for 100 ms.
     public int prefetch() {
         return prefetch;
+    }
+
+    boolean hasPrefetch() {
+        return hasPrefetch;
     }
 
     /// How long after its delivery the lease of a job is still extended; default 1 hour, at most 12. Then the job
@@ -54,6 +62,7 @@ public final class WorkerOptions {
         private final String queue;
         private int concurrency = 1;
         private int prefetch;
+        private boolean hasPrefetch;
         private Duration maxHold = Duration.ofHours(1);
 
         private Builder(String queue) {
@@ -67,6 +76,7 @@ public final class WorkerOptions {
 
         public Builder prefetch(int jobs) {
             this.prefetch = (int) Checks.atLeast("prefetch", jobs, 0);
+            this.hasPrefetch = true;
             return this;
         }
 

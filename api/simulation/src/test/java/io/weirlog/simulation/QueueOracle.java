@@ -15,10 +15,12 @@ import io.weirlog.v1.Settlement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// Checks what the workers of a queue see. Answers overtake each other, so a lease counts as later than an event only
 /// if it was requested after that event.
@@ -34,6 +36,9 @@ final class QueueOracle {
     private final Map<Delivery, Long> givenUp = new HashMap<>();
     /// The confirmed waits for a retry, in milliseconds.
     private final Map<Delivery, Long> waits = new HashMap<>();
+
+    /// The expiry of these leases may count no attempt.
+    private final Set<Delivery> ahead = new HashSet<>();
 
     /// The lease began between the two times.
     record Delivery(Job job, Life life, long requestedMillis, long receivedMillis) {
@@ -123,6 +128,13 @@ final class QueueOracle {
         return taken;
     }
 
+    void mayBeAhead(Delivery delivery) {
+        if (delivery.job.getAttempt() < SimQueues.ATTEMPTS_MAX && !delivery.job.getSuspect()) {
+            world.count("queue: job may be leased ahead");
+            ahead.add(delivery);
+        }
+    }
+
     private void compare(Delivery earlier, Delivery next) {
         if (earlier.life == next.life) {
             compareAttempts(earlier, next);
@@ -148,8 +160,15 @@ final class QueueOracle {
         var life = next.life;
         var isCounted = next.job.getAttempt() > earlier.job.getAttempt();
         check(!overlap(earlier, next), "Q1: %s has two leases", life);
+        // A confirmed failure in time always counts.
+        var isSpared = ahead.contains(earlier)
+                && !waits.containsKey(earlier)
+                && next.job.getAttempt() == earlier.job.getAttempt();
         check(
-                !earlier.precedes(next) || isCounted || life.reported.contains(JobOutcome.JOB_OUTCOME_RELEASE),
+                !earlier.precedes(next)
+                        || isCounted
+                        || isSpared
+                        || life.reported.contains(JobOutcome.JOB_OUTCOME_RELEASE),
                 "Q6: attempt %s of %s was not counted",
                 earlier.job.getAttempt(),
                 life);

@@ -43,12 +43,12 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
                 .build();
         calls.attempt(TRIES_MAX, () -> calls.queues().take(request))
                 .ifPresent(taken -> oracle.delivered(taken.getJobsList(), sinceMillis)
-                        .forEach(delivery -> handle(delivery, this::settle)));
+                        .forEach(delivery -> handle(delivery, 20, this::settle)));
     }
 
     /// @param settle returns whether the settlement was confirmed
-    private void handle(Delivery delivery, Predicate<Settlement> settle) {
-        calls.pause(!cluster.isCalm() && calls.random().nextInt(12) == 0 ? 2 * SimQueues.LEASE_MILLIS : 20);
+    private void handle(Delivery delivery, int millis, Predicate<Settlement> settle) {
+        calls.pause(!cluster.isCalm() && calls.random().nextInt(12) == 0 ? 2 * SimQueues.LEASE_MILLIS : millis);
         switch (calls.random().nextInt(hurries.getAsBoolean() ? 1 : 0, 12)) {
             case 0 -> cluster.world.count("queue: job abandoned");
             case 1 -> report(delivery, JobOutcome.JOB_OUTCOME_BURY, settle);
@@ -100,8 +100,14 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
                 .ifPresent(_ -> oracle.written(delivery));
     }
 
-    /// A Work stream, which ends after its first jobs or at its deadline.
+    /// A Work stream, which ends when it has no job left or at its deadline. A fast one lets the broker lease ahead.
     private final class Session implements StreamObserver<WorkResponse> {
+        private static final int CREDIT = 2;
+
+        private final boolean isFast = calls.random().nextBoolean();
+        private final int prefetch = isFast ? calls.random().nextInt(CREDIT) : 0;
+        private int received;
+        private int refills = isFast ? 6 : 0;
         private final long sinceMillis = cluster.world.nowMillis();
         private final Deque<Delivery> deliveries = new ArrayDeque<>();
         private WorkSettled settled = WorkSettled.getDefaultInstance();
@@ -110,12 +116,18 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
         void work() {
             var requests = calls.stub(QueueServiceGrpc::newStub).work(this);
             requests.onNext(WorkRequest.newBuilder()
-                    .setInitial(
-                            WorkInitial.newBuilder().setQueue(SimQueues.NAME).setCredit(2))
+                    .setInitial(WorkInitial.newBuilder()
+                            .setQueue(SimQueues.NAME)
+                            .setCredit(CREDIT)
+                            .setLeaseAhead(isFast)
+                            .setPrefetch(prefetch))
                     .build());
             cluster.clients.awaitNanos(() -> ended || !deliveries.isEmpty(), Long.MAX_VALUE);
             while (!deliveries.isEmpty()) {
-                handle(deliveries.remove(), settlement -> ended ? settle(settlement) : update(requests, settlement));
+                handle(
+                        deliveries.remove(),
+                        isFast ? 2 : 20,
+                        settlement -> ended ? settle(settlement) : update(requests, settlement));
             }
             requests.onCompleted();
             calls.pause(100);
@@ -124,7 +136,10 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
         private boolean update(StreamObserver<WorkRequest> requests, Settlement settlement) {
             var id = settled.getUpdateId() + 1;
             requests.onNext(WorkRequest.newBuilder()
-                    .setUpdate(WorkUpdate.newBuilder().setUpdateId(id).addSettlements(settlement))
+                    .setUpdate(WorkUpdate.newBuilder()
+                            .setUpdateId(id)
+                            .addSettlements(settlement)
+                            .setCredit(refills-- > 0 ? 1 : 0))
                     .build());
             cluster.clients.awaitNanos(() -> ended || settled.getUpdateId() == id, Long.MAX_VALUE);
             return settled.getUpdateId() == id ? settled.getRefusedCount() == 0 : settle(settlement);
@@ -132,7 +147,12 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
 
         @Override
         public void onNext(WorkResponse response) {
-            deliveries.addAll(oracle.delivered(response.getJobs().getJobsList(), sinceMillis));
+            for (var delivery : oracle.delivered(response.getJobs().getJobsList(), sinceMillis)) {
+                deliveries.add(delivery);
+                if (isFast && ++received > CREDIT - prefetch) {
+                    oracle.mayBeAhead(delivery);
+                }
+            }
             if (response.hasSettled()) {
                 cluster.world.count("queue: settled in a stream");
                 settled = response.getSettled();

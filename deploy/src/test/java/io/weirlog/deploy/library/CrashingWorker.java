@@ -4,7 +4,8 @@ import io.weirlog.client.JobResult;
 import io.weirlog.client.WeirlogClient;
 import io.weirlog.client.WorkerOptions;
 
-/// `CrashingWorker ADDRESS QUEUE` prints each job of a queue. The job "poison" ends the process at once.
+/// `CrashingWorker ADDRESS QUEUE` prints each job of a queue. The job "poison" ends the process at once. The broker
+/// chooses how far it leases ahead in a queue whose name ends in "-fast".
 final class CrashingWorker {
     /// The exit code after SIGKILL.
     static final int KILLED = 137;
@@ -13,8 +14,9 @@ final class CrashingWorker {
 
     public static void main(String[] arguments) {
         try (var client = WeirlogClient.connect(arguments[0])) {
-            var worker = client.worker(
-                    WorkerOptions.builder(arguments[1]).prefetch(16).build(), job -> {
+            var options = WorkerOptions.builder(arguments[1]);
+            var worker =
+                    client.worker((arguments[1].endsWith("-fast") ? options : options.prefetch(16)).build(), job -> {
                         if (job.text().equals("poison")) {
                             Runtime.getRuntime().halt(KILLED);
                         }

@@ -21,18 +21,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// One job among a thousand kills each worker that runs it, while the worker holds others. A supervisor restarts the
+/// One job among thousands kills each worker that runs it, while the worker holds others. A supervisor restarts the
 /// worker, and only that job dies.
 @Tag("long")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PoisonJobTest {
-    private static final int JOBS = 1000;
+    private static final int JOBS = 3000;
 
     @AutoClose
     private DevNode node;
@@ -46,10 +47,11 @@ class PoisonJobTest {
         client = WeirlogClient.connect(node.address);
     }
 
-    @Test
-    void java() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "java-fast"})
+    void java(String queue) throws InterruptedException {
         supervise(
-                "java",
+                queue,
                 "'%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' %s"
                         .formatted(
                                 System.getProperty("java.home"),
@@ -57,16 +59,18 @@ class PoisonJobTest {
                                 CrashingWorker.class.getName()));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"python", "python-fast"})
     @Needs(Tool.PYTHON_GRPC)
-    void python() throws InterruptedException {
-        supervise("python", "env PYTHONPATH=api/python/src /usr/bin/python3 api/python/tests/crashing_worker.py");
+    void python(String queue) throws InterruptedException {
+        supervise(queue, "env PYTHONPATH=api/python/src /usr/bin/python3 api/python/tests/crashing_worker.py");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "node-fast"})
     @Needs(Tool.NODE_LIBRARY)
-    void node() throws InterruptedException {
-        supervise("node", "node api/node/test/crashing-worker.mjs");
+    void node(String queue) throws InterruptedException {
+        supervise(queue, "node api/node/test/crashing-worker.mjs");
     }
 
     private void supervise(String queue, String program) throws InterruptedException {
@@ -81,7 +85,9 @@ class PoisonJobTest {
         queues.put(jobs.stream().map(job -> ProducerRecord.of(queue, job)).toList());
         int crashesMax = queues.status(queue).maxCrashes().orElseThrow();
         var printed = new HashSet<String>();
-        for (int crashes = 0; !isFinished(queue); crashes++) {
+        // The first crash does not count if the job was leased ahead.
+        int uncounted = queue.equals("python") || queue.equals("node") ? 0 : 1;
+        for (int crashes = -uncounted; !isFinished(queue); crashes++) {
             assertTrue(crashes <= crashesMax, "the job has outlived its crash limit");
             try (var worker = Run.shell("exec %s %s %s".formatted(program, node.address, queue), Repository.ROOT)) {
                 await(() -> queues.status(queue) + worker.output(), () -> !worker.isAlive() || isFinished(queue));

@@ -152,6 +152,8 @@ public enum Feature {
     SINGLE_KICKS(7, "One dead job can be kicked alone."),
     /// Brokers issue tickets for Writes and Puts. An older broker would store their repetitions again (ADR 194).
     TICKETS(7, "A library's put or write of one batch needs no transaction."),
+    /// Takes ask for leases ahead, and a stored lease says whether it is one (ADR 193).
+    LEASES_AHEAD(7, "Fast workers get jobs in advance, and a job that only waited in a dead worker loses no attempt."),
     /// A token's record has its lifetime.
     TOKEN_LIFETIMES(7, "The warning before a token's end leaves out short-lived tokens."),
     /// Every table of the metadata follows the nodes' rooms, cached rejections have no text, and a full trash drops the

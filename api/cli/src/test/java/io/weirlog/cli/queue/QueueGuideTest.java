@@ -86,8 +86,7 @@ class QueueGuideTest extends QueueNode {
     @Test
     void aHandlerChoosesTheOutcome() {
         create("images", "a.png", "busy.png", "b.txt");
-        var options =
-                WorkerOptions.builder("images").concurrency(8).prefetch(16).build();
+        var options = WorkerOptions.builder("images").concurrency(8).build();
         var worker = client.worker(options, job -> {
             if (!job.text().endsWith(".png")) {
                 return JobResult.bury("not an image");

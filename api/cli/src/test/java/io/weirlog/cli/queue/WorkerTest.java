@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,6 +146,30 @@ class WorkerTest extends QueueNode {
             awaitJobs("behind", jobs -> jobs.done() == 2);
         } finally {
             log.detachAppender(appender);
+        }
+    }
+
+    /// The handler stops at the first job behind which others wait.
+    @Test
+    void jobsThatWereLeasedAheadGoBackWhenAFastHandlerHangs() throws Exception {
+        done("queue create fast --lease 1h");
+        queues.put(Collections.nCopies(2_000, ProducerRecord.of("fast", "job")));
+        var hangs = new CompletableFuture<Long>();
+        var result = new CompletableFuture<JobResult>();
+        try (var _ = client.worker("fast", job -> {
+            long offset = job.record().offset();
+            if (offset % 100 == 99 && queues.describe("fast").figures().ready() < 1_999 - offset) {
+                hangs.complete(offset);
+                return result.get();
+            }
+            return JobResult.done();
+        })) {
+            long offset = hangs.get(30, TimeUnit.SECONDS);
+            awaitJobs("fast", jobs -> jobs.leased() == 1 && jobs.done() == offset);
+            var next = take("fast");
+            result.complete(JobResult.done());
+            assertEquals(List.of(offset + 1, 1), List.of(next.record().offset(), next.attempt()));
+            awaitJobs("fast", jobs -> jobs.done() == 1_999);
         }
     }
 

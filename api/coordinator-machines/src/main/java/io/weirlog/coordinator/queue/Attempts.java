@@ -12,6 +12,9 @@ import java.util.UUID;
 /// A worker that reports a failure has survived the job, so the job is retried in full batches. A delivery that ends
 /// without a report is a crash. All jobs of that worker become suspects and run alone, so that only the guilty one
 /// crashes again. A reported failure clears the suspicion.
+///
+/// A job that is leased ahead may only have waited in its worker, so its expiry counts neither as an attempt nor as a
+/// crash. Its next lease is a prompt one, which counts (Q6).
 final class Attempts {
     private static final int SHARED_ATTEMPTS_MAX = 3;
     /// Spreads similar request ids over all bits (Fibonacci hashing).
@@ -30,6 +33,17 @@ final class Attempts {
     static Slot crashed(Slot slot, WorkQueue queue) {
         boolean counts = queue.settings().crashesMax() > 0 || slot.attempts() >= shared(queue.settings());
         return counts ? slot.withCrashes(slot.crashes() + 1) : slot;
+    }
+
+    /// Whether records that have had this many attempts would survive a crash in the next one.
+    static boolean survivesCrash(int attempts, QueueSettings settings) {
+        return attempts + 1 < settings.attemptsMax() && settings.crashesMax() != 1;
+    }
+
+    /// Whether a ready slot may be leased ahead, or have such leases behind it in its take. A worker reports in groups,
+    /// so a job that it has finished may share the crash of a later one.
+    static boolean allowsAhead(Slot slot, QueueSettings settings) {
+        return !slot.isSuspect() && !slot.isAhead() && survivesCrash(slot.attempts(), settings);
     }
 
     /// Returns the wait before a retry.

@@ -17,7 +17,8 @@ import java.util.OptionalLong;
 
 /// Chooses and leases the records of one take.
 ///
-/// It visits the sources by priority. In each it takes retries first, and then new jobs.
+/// It visits the sources by priority. In each it takes retries first, and then new jobs. The prompt jobs come first in
+/// its answer, and the rest is leased ahead.
 final class Selection {
     /// When retries have filled this many takes in a row, each [Supply] in turn goes first. Jobs that keep failing
     /// would otherwise starve all later ones.
@@ -40,6 +41,10 @@ final class Selection {
     private final Map<TopicId, Optional<Growths.Merge>> merges = new HashMap<>();
 
     private long jobsLeft;
+    private long promptLeft;
+    /// The index of the first range that is leased ahead, or else the number of ranges.
+    private int firstAhead;
+
     private long bytesLeft;
     private long room;
     private boolean isEmpty = true;
@@ -49,10 +54,12 @@ final class Selection {
         this.take = take;
         this.changes = changes;
         this.lease = new Slot.Lease(
-                take.request(), take.holder(), leaseMillis, false, OptionalLong.of(changes.wallMillis()));
+                take.request(), take.holder(), leaseMillis, false, OptionalLong.of(changes.wallMillis()), false);
         this.jobsLeft = Math.min(take.wish().jobsMax(), QueueLimits.JOBS_MAX);
         this.bytesLeft = take.wish().bytesMax();
         this.room = queue.room();
+        this.promptLeft = take.wish().promptJobs();
+        limitAhead(Attempts.survivesCrash(0, queue.settings()));
     }
 
     static List<LeasedRange> lease(WorkQueue queue, QueueRequest.Take take, long leaseMillis, Changes changes) {
@@ -88,10 +95,17 @@ final class Selection {
             // Readers expect the ranges of a partition together and ascending.
             var places = new HashMap<TopicPartition, Integer>();
             ranges.forEach(range -> places.putIfAbsent(range.partition(), places.size()));
-            ranges.sort(Comparator.comparing((LeasedRange range) -> places.getOrDefault(range.partition(), 0))
-                    .thenComparing(LeasedRange::start));
+            var order = Comparator.comparing((LeasedRange range) -> places.getOrDefault(range.partition(), 0))
+                    .thenComparing(LeasedRange::start);
+            ranges.subList(0, firstAhead).sort(order);
+            ranges.subList(firstAhead, ranges.size()).sort(order);
         }
         return ranges;
+    }
+
+    /// The take ends at a job that it cannot lease ahead. Passing that job would let later ones overtake it.
+    private void limitAhead(boolean isAllowed) {
+        jobsLeft = isAllowed ? jobsLeft : Math.min(jobsLeft, promptLeft);
     }
 
     private void serve(Source source) {
@@ -125,6 +139,7 @@ final class Selection {
             if (open.slot().isSuspect()) {
                 jobsLeft = isEmpty ? 1 : 0;
             }
+            limitAhead(Attempts.allowsAhead(open.slot(), queue.settings()));
             long count = reserve(open.span(), open.count(), false);
             if (count > 0) {
                 grant(queue.slots().carve(open, open.start(), open.start() + count, changes));
@@ -136,6 +151,7 @@ final class Selection {
         var pages = source.pages();
         while (jobsLeft > 0 && pages.firstReady(retries).isPresent() && parkedRoomIn(source, retries) > 0) {
             var parked = pages.firstReady(retries).orElseThrow();
+            limitAhead(Attempts.allowsAhead(parked.first(), queue.settings()));
             long count =
                     reserve(parked.first().span(), Math.min(parked.available(), parkedRoomIn(source, retries)), false);
             if (count > 0) {
@@ -252,13 +268,24 @@ final class Selection {
     }
 
     private void grant(OpenSlot open) {
-        var joined = ranges.isEmpty()
+        if (promptLeft > 0 && open.count() > promptLeft) {
+            long from = open.start() + promptLeft;
+            grant(queue.slots().carve(open, open.start(), from, changes));
+            grant(open.source().slots(from, open.end()).getFirst());
+            return;
+        }
+        boolean ahead = promptLeft == 0;
+        var joined = ranges.size() == (ahead ? firstAhead : 0)
                 ? Optional.<LeasedRange>empty()
                 : Attempts.join(queue, ranges.getLast(), open, changes);
         if (joined.isPresent()) {
             ranges.set(ranges.size() - 1, joined.get());
         } else {
-            ranges.add(queue.lease(open, lease, Recipients.of(take.call()), changes));
+            ranges.add(queue.lease(open, ahead ? lease.asAhead() : lease, Recipients.of(take.call()), changes));
+        }
+        if (!ahead) {
+            promptLeft -= open.count();
+            firstAhead = ranges.size();
         }
     }
 }

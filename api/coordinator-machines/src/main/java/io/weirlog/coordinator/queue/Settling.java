@@ -221,7 +221,7 @@ final class Settling {
         var kept = open.with(open.recipients().without(call.get()));
         queue.slots().replace(open, kept, changes);
         if (kept.recipients().seemsUndelivered() && !open.slot().isHeld()) {
-            release(kept, slot.in(Slot.READY), EXPIRED, changes);
+            release(kept, slot.expired(), EXPIRED, changes);
         }
     }
 
@@ -293,9 +293,9 @@ final class Settling {
             var slot = open.slot();
             if (open.slot().isHeld() && !open.lease().ofMover()) {
                 open.source().count(Totals.Kind.EXPIRED, open.count(), changes);
-                slot = open.recipients().seemsUndelivered() ? slot : Attempts.crashed(slot, queue);
+                slot = open.recipients().seemsUndelivered() || slot.isAhead() ? slot : Attempts.crashed(slot, queue);
             }
-            release(open, slot.in(Slot.READY), EXPIRED, changes);
+            release(open, slot.expired(), EXPIRED, changes);
             changes.mayEndPart();
         }
     }

@@ -75,13 +75,24 @@ public record Slot(
 
     /// @param millis the time that a new coordinator gives the lease
     /// @param deliveredWallMillis when a worker got the lease; empty for movers, and in records of version 0.3.0
-    public record Lease(UUID request, String holder, long millis, boolean ofMover, OptionalLong deliveredWallMillis) {
+    /// @param ahead whether the records may wait in their worker; see [Attempts]
+    public record Lease(
+            UUID request,
+            String holder,
+            long millis,
+            boolean ofMover,
+            OptionalLong deliveredWallMillis,
+            boolean ahead) {
         public Lease(UUID request, String holder, long millis, boolean ofMover) {
-            this(request, holder, millis, ofMover, OptionalLong.empty());
+            this(request, holder, millis, ofMover, OptionalLong.empty(), false);
+        }
+
+        Lease asAhead() {
+            return new Lease(request, holder, millis, ofMover, deliveredWallMillis, true);
         }
 
         Lease lastingAtLeast(long millisMin) {
-            return new Lease(request, holder, Math.max(millis, millisMin), ofMover, deliveredWallMillis);
+            return new Lease(request, holder, Math.max(millis, millisMin), ofMover, deliveredWallMillis, ahead);
         }
     }
 
@@ -166,11 +177,21 @@ public record Slot(
                 number,
                 span,
                 LEASED,
-                attempts,
+                as.ahead() && !isHeld() ? attempts + 1 : attempts,
                 Optional.of(as),
                 lastLease,
                 as.ofMover() ? death : Optional.empty(),
                 counted);
+    }
+
+    /// Whether the valid lease, which may have expired, is a lease ahead.
+    boolean isAhead() {
+        return lease.isPresent() && lease.get().ahead();
+    }
+
+    /// Makes the records ready, and keeps their receipts valid. The attempt of a lease ahead is taken back.
+    Slot expired() {
+        return new Slot(number, span, READY, isAhead() ? attempts - 1 : attempts, lease, lastLease, death, crashes);
     }
 
     /// Ends the lease, which invalidates its receipts.

@@ -104,7 +104,9 @@ final class Takes {
 
     /// Answers a retried take with its earlier leases. They are restarted, because the worker may get them only now.
     private void repeat(Waiter waiter, List<OpenSlot> leased, Changes changes) {
-        leased.sort(Comparator.comparing(OpenSlot::source, Source.SERVING_ORDER).thenComparingLong(OpenSlot::start));
+        leased.sort(Comparator.comparing((OpenSlot open) -> open.lease().ahead())
+                .thenComparing(OpenSlot::source, Source.SERVING_ORDER)
+                .thenComparingLong(OpenSlot::start));
         var ranges = new ArrayList<LeasedRange>();
         long leaseMillis = Long.MAX_VALUE;
         for (var open : leased) {

@@ -219,7 +219,9 @@ final class JobModel {
                             && job.calls.indexOf(number) == job.calls.size() - 1);
             if (!(job.calls.remove(number) && job.calls.isEmpty() && job.knowsAllCalls)) {
                 if (seemsUndelivered && !job.isHeld()) {
+                    int uncounted = job.attempts;
                     resume(job);
+                    job.attempts = uncounted;
                 }
                 job.seemsUndelivered = seemsUndelivered;
                 return;
@@ -257,13 +259,15 @@ final class JobModel {
                         job.lease.holder(),
                         Math.max(millis, job.lease.millis()),
                         ofMover,
-                        job.lease.deliveredWallMillis());
+                        job.lease.deliveredWallMillis(),
+                        job.lease.ahead());
             }
         }
     }
 
     /// Takes back the effects of an expiry when its worker reports after all.
     void resume(Job job) {
+        job.attempts += job.lease.ahead() && !job.isHeld() ? 1 : 0;
         job.dying = job.lease.ofMover();
         job.crashes -= job.isHeld() || job.dying || job.seemsUndelivered || job.crashes == 0 ? 0 : 1;
     }
@@ -320,7 +324,9 @@ final class JobModel {
             var job = jobs.get(i);
             if ((job.phase == Phase.LEASED || job.phase == Phase.WAITING) && job.dueMillis <= nowMillis) {
                 totals = totals.plus(Totals.Kind.EXPIRED, job.isWithWorker() ? 1 : 0);
-                if (job.isWithWorker() && !job.seemsUndelivered) {
+                if (job.isWithWorker() && job.lease.ahead()) {
+                    job.attempts--;
+                } else if (job.isWithWorker() && !job.seemsUndelivered) {
                     crash(job);
                 }
                 job.phase = Phase.READY;

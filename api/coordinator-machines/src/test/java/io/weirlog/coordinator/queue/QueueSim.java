@@ -43,6 +43,9 @@ final class QueueSim {
     private final boolean prints;
     private final int lossPercent;
     private final Map<String, Long> counts = new HashMap<>();
+    /// Whether workers ask for leases ahead. Set it before the run.
+    boolean leasesAhead;
+
     private SimCoordinator coordinator;
     private long ids;
 

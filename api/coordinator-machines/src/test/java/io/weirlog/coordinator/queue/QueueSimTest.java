@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class QueueSimTest {
     private static final int SEEDS = Integer.getInteger("weirlog.queues.seeds", 5000);
     private static final int QUICK_SEEDS = 100;
-    private static final int SINGLE_KICK_SEEDS = Integer.getInteger("weirlog.queues.seeds", 1500);
+    private static final int VARIANT_SEEDS = Integer.getInteger("weirlog.queues.seeds", 1500);
     private static final int FAILURES_MAX = 10;
     private static final int PROGRESS_SEEDS = 2500;
     private static final List<String> COVERED = List.of(
@@ -46,26 +46,49 @@ class QueueSimTest {
             "tails lost",
             "crashes within a change");
 
+    private enum Mode {
+        PLAIN,
+        SINGLE_KICKS,
+        LEASES_AHEAD;
+
+        QueueSim.Result run(long seed, boolean prints) {
+            var sim = new QueueSim(seed, Optional.empty(), prints, this == SINGLE_KICKS);
+            sim.leasesAhead = this == LEASES_AHEAD;
+            return sim.run();
+        }
+    }
+
     @Test
     void invariantsHoldAndAllJobsFinish() {
-        run(QUICK_SEEDS, false);
+        run(QUICK_SEEDS, Mode.PLAIN);
     }
 
     @Test
     @Tag("long")
     void invariantsHoldAndAllJobsFinishWithAllSeeds() {
-        run(SEEDS, false);
+        run(SEEDS, Mode.PLAIN);
     }
 
     @Test
     void singleKicksLoseAndRepeatNoLetter() {
-        run(QUICK_SEEDS, true);
+        run(QUICK_SEEDS, Mode.SINGLE_KICKS);
     }
 
     @Test
     @Tag("long")
     void singleKicksLoseAndRepeatNoLetterWithAllSeeds() {
-        run(SINGLE_KICK_SEEDS, true);
+        run(VARIANT_SEEDS, Mode.SINGLE_KICKS);
+    }
+
+    @Test
+    void leasesAheadCountOnlyWhatWorkersReport() {
+        run(QUICK_SEEDS, Mode.LEASES_AHEAD);
+    }
+
+    @Test
+    @Tag("long")
+    void leasesAheadCountOnlyWhatWorkersReportWithAllSeeds() {
+        run(VARIANT_SEEDS, Mode.LEASES_AHEAD);
     }
 
     @Test
@@ -77,10 +100,10 @@ class QueueSimTest {
         }
     }
 
-    private static void run(int seeds, boolean kicksAlone) {
+    private static void run(int seeds, Mode mode) {
         var only = Long.getLong("weirlog.queues.seed");
         if (only != null) {
-            System.out.println(new QueueSim(only, Optional.empty(), true, kicksAlone).run());
+            System.out.println(mode.run(only, true));
             return;
         }
         var failures = new ArrayList<String>();
@@ -90,10 +113,7 @@ class QueueSimTest {
                 break;
             }
             try {
-                new QueueSim(seed, Optional.empty(), false, kicksAlone)
-                        .run()
-                        .counts()
-                        .forEach((what, times) -> coverage.merge(what, times, Long::sum));
+                mode.run(seed, false).counts().forEach((what, times) -> coverage.merge(what, times, Long::sum));
             } catch (RuntimeException e) {
                 failures.add("%nseed %d: %.600s".formatted(seed, e));
             }
@@ -103,7 +123,11 @@ class QueueSimTest {
         }
         System.out.println(seeds + " seeds: " + coverage);
         assertEquals(List.of(), failures);
-        var covered = kicksAlone ? List.of("letters opened ahead") : COVERED;
+        var covered = switch (mode) {
+            case PLAIN -> COVERED;
+            case SINGLE_KICKS -> List.of("letters opened ahead");
+            case LEASES_AHEAD -> List.of("leased ahead", "expired ahead", "leases repeated", "suspects leased");
+        };
         covered.forEach(what -> assertTrue(coverage.containsKey(what), () -> "no seed had " + what));
     }
 }

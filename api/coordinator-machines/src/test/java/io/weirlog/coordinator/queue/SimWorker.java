@@ -64,6 +64,9 @@ final class SimWorker {
                         somePartitions(),
                         style == Style.SHARE_MEMBER && random.nextBoolean())
                 .passingSuspects(sim.fails(20));
+        if (sim.leasesAhead && style != Style.SHARE_MEMBER) {
+            wish = wish.aheadAfter(random.nextInt(sim.isCalm() ? 1 : 0, 3));
+        }
         lastTake = plus(1);
         var take = new QueueRequest.Take(queue, lastTake, 0, name, settlements, withSomeRights(wish));
         if (sim.fails(5)) {

@@ -142,10 +142,19 @@ final class TakeOracle {
     private void answered(Waiter waiter, QueueReply.Taken taken, boolean isAtRest) {
         var take = waiter.take();
         int count = 0;
+        boolean mayGoAhead = true;
+        boolean isAhead = false;
         for (var range : taken.ranges()) {
-            count += range.count();
             for (var job : jobsOf(range)) {
+                count++;
                 if (waiter.repeats().isEmpty()) {
+                    isAhead = count > take.wish().promptJobs();
+                    mayGoAhead &= allowsAhead(job);
+                    check(!isAhead || mayGoAhead, "Q6: %s is leased ahead in %s", job, taken);
+                    sim.count(
+                            isAhead
+                                    ? "leased ahead"
+                                    : job.receiptCounts && job.lease.ahead() ? "expired ahead" : "leased");
                     check(job.phase == Phase.READY && !job.dying, "Q1: %s is leased", job);
                     check(!model.isBlocked(job), "Q8: %s is leased before an earlier record of its key", job);
                     check(wishes(take, job), "%s is leased to %s", job, take);
@@ -158,7 +167,8 @@ final class TakeOracle {
                                     take.holder(),
                                     taken.leaseMillis(),
                                     false,
-                                    OptionalLong.of(model.wallMillis)));
+                                    OptionalLong.of(model.wallMillis),
+                                    isAhead));
                     checkSuspect(job, range, taken);
                     job.calls.add(take.call());
                 } else {
@@ -167,6 +177,8 @@ final class TakeOracle {
                                     && job.leaseNumber == range.lease().number(),
                             "Q1: a repeated take gets %s",
                             job);
+                    check(!isAhead || job.lease.ahead(), "Q6: the prompt %s would wait in its worker", job);
+                    isAhead = job.lease.ahead();
                     job.dueMillis = model.nowMillis + job.lease.millis();
                     job.seemsUndelivered = false;
                     job.calls.remove(Long.valueOf(take.call()));
@@ -188,10 +200,19 @@ final class TakeOracle {
                     1,
                     take.wish().jobsMax());
             check(take.wish().wholeBatches() || count <= countMax, "%s exceeds %s", taken, take);
-            int lowest = priority(taken.ranges().getLast().partition());
+            int lowest = taken.ranges().stream()
+                    .mapToInt(range -> priority(range.partition()))
+                    .min()
+                    .orElseThrow();
             var passed = model.where(job -> canRun(job) && wishes(take, job) && priority(job.partition.id) > lowest);
             check(!isAtRest || passed.isEmpty(), "%s have a higher priority than %s", passed, taken);
         }
+    }
+
+    private boolean allowsAhead(Job job) {
+        boolean hasExpiredAhead = job.receiptCounts && job.lease.ahead();
+        boolean diesOfACrash = job.attempts + 1 >= model.settings.attemptsMax() || model.settings.crashesMax() == 1;
+        return job.crashes == 0 && !hasExpiredAhead && !diesOfACrash;
     }
 
     private void moved(LeasedRange range) {

@@ -226,6 +226,9 @@ public final class LeaseMessages {
                 .setWithoutSuspects(wish.withoutSuspects())
                 .setWholeBatches(wish.wholeBatches());
         wish.leaseMillis().ifPresent(message::setLeaseMillis);
+        if (wish.promptJobs() != QueueRequest.Wish.ALL_PROMPT) {
+            message.setPromptJobs(wish.promptJobs());
+        }
         wish.rights()
                 .ifPresent(rights -> message.setReadable(encodeTopics(rights.readable()))
                         .addAllRefused(new TreeSet<>(rights.refused())));
@@ -245,7 +248,8 @@ public final class LeaseMessages {
                 message.hasReadable()
                         ? Optional.of(new TopicRights(
                                 Set.copyOf(message.getReadable().getNamesList()), Set.copyOf(message.getRefusedList())))
-                        : Optional.empty());
+                        : Optional.empty(),
+                message.hasPromptJobs() ? message.getPromptJobs() : QueueRequest.Wish.ALL_PROMPT);
         return new QueueRequest.Take(
                 message.getQueue(),
                 requestId(message.getRequestId()),

@@ -61,7 +61,8 @@ final class SlotCodec {
                 .setRequestId(Uuids.bytes(lease.request()))
                 .setHolder(lease.holder())
                 .setDurationMillis(lease.millis())
-                .setOfMover(lease.ofMover());
+                .setOfMover(lease.ofMover())
+                .setAhead(lease.ahead());
         lease.deliveredWallMillis().ifPresent(record::setDeliveryTimeMillis);
         return record.build();
     }
@@ -121,9 +122,8 @@ final class SlotCodec {
                 record.getHolder(),
                 record.getDurationMillis(),
                 record.getOfMover(),
-                record.hasDeliveryTimeMillis()
-                        ? OptionalLong.of(record.getDeliveryTimeMillis())
-                        : OptionalLong.empty());
+                record.hasDeliveryTimeMillis() ? OptionalLong.of(record.getDeliveryTimeMillis()) : OptionalLong.empty(),
+                record.getAhead());
     }
 
     static Death death(QueueSlotRecord.Death record) throws MalformedRecordException {

@@ -55,7 +55,7 @@ class LeaseMessagesTest {
                 -5,
                 "worker",
                 settlements,
-                new QueueRequest.Wish(1, 2, 3, OptionalLong.of(4), Optional.of(Set.of()), true));
+                new QueueRequest.Wish(1, 2, 3, OptionalLong.of(4), Optional.of(Set.of()), true).aheadAfter(5));
         var message = LeaseMessages.encodeTake(take);
         assertEquals(take, LeaseMessages.decodeTake(message));
         assertTrue(message.getSettlementsCount() < 500);

@@ -31,6 +31,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +135,14 @@ class QueueRecordCodecTest {
     private static QueueRecord cursor(Optional<Start> start) {
         var position = new Position(9, 5, List.of(new Position.EpochEnd(new LeaderEpoch(1), 9)));
         return new QueueRecord.CursorChanged("q", PARTITION, new Cursor(1, 2, start, position, TOTALS));
+    }
+
+    @Test
+    void aLeaseAheadStaysOne() throws MalformedRecordException {
+        var span = new Slot.Span(PARTITION, 2, 3, 4, new LeaderEpoch(5), 6, 7, 8);
+        var lease = new Slot.Lease(ID, "h", 3, false, OptionalLong.of(4), true);
+        var slot = new Slot(0, span, Slot.LEASED, 1, Optional.of(lease), 10, Optional.empty());
+        assertEquals(slot, SlotCodec.slot(0, SlotCodec.value(slot)));
     }
 
     @Test

@@ -179,6 +179,7 @@ public sealed interface QueueRequest {
     /// @param wholeBatches whether both limits may be exceeded to finish a batch (Kafka's `batch_optimized`)
     /// @param withoutSuspects whether to pass over the records that must run alone
     /// @param rights if present, only records of the readable topics
+    /// @param promptJobs how many jobs the worker can begin at once. Those after them are leased ahead.
     record Wish(
             int jobsMax,
             long bytesMax,
@@ -187,7 +188,10 @@ public sealed interface QueueRequest {
             Optional<Set<TopicPartition>> partitions,
             boolean wholeBatches,
             boolean withoutSuspects,
-            Optional<TopicRights> rights) {
+            Optional<TopicRights> rights,
+            int promptJobs) {
+        public static final int ALL_PROMPT = Integer.MAX_VALUE;
+
         public Wish(
                 int jobsMax,
                 long bytesMax,
@@ -195,11 +199,35 @@ public sealed interface QueueRequest {
                 OptionalLong leaseMillis,
                 Optional<Set<TopicPartition>> partitions,
                 boolean wholeBatches) {
-            this(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, false, Optional.empty());
+            this(
+                    jobsMax,
+                    bytesMax,
+                    waitMillis,
+                    leaseMillis,
+                    partitions,
+                    wholeBatches,
+                    false,
+                    Optional.empty(),
+                    ALL_PROMPT);
         }
 
         public Wish passingSuspects(boolean passes) {
-            return new Wish(jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, passes, rights);
+            return new Wish(
+                    jobsMax, bytesMax, waitMillis, leaseMillis, partitions, wholeBatches, passes, rights, promptJobs);
+        }
+
+        /// A take without prompt jobs does not wait, because the next job may be one that is never leased ahead.
+        public Wish aheadAfter(int jobs) {
+            return new Wish(
+                    jobsMax,
+                    bytesMax,
+                    jobs == 0 ? 0 : waitMillis,
+                    leaseMillis,
+                    partitions,
+                    wholeBatches,
+                    withoutSuspects,
+                    rights,
+                    jobs);
         }
 
         public Wish withRights(TopicRights granted, long newWaitMillis) {
@@ -211,7 +239,8 @@ public sealed interface QueueRequest {
                     partitions,
                     wholeBatches,
                     withoutSuspects,
-                    Optional.of(granted));
+                    Optional.of(granted),
+                    promptJobs);
         }
 
         public static Wish of(int jobsMax, long bytesMax, long waitMillis) {

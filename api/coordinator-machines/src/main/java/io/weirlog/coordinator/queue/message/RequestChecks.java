@@ -104,6 +104,7 @@ public final class RequestChecks {
                         take.wish().jobsMax(),
                         take.wish().bytesMax(),
                         take.wish().waitMillis());
+                require(take.wish().promptJobs() >= 0, "the number of prompt jobs must not be negative");
                 take.wish().leaseMillis().ifPresent(this::lease);
                 take.settlements().forEach(this::settlement);
             }

@@ -3,12 +3,13 @@ package io.weirlog.server.grpc.queue;
 import io.weirlog.coordinator.queue.message.LeaseVerdict;
 import io.weirlog.coordinator.queue.message.LeasedRange;
 import io.weirlog.coordinator.queue.message.QueueReply;
+import io.weirlog.coordinator.queue.message.QueueRequest;
 import io.weirlog.coordinator.queue.message.Settlement;
+import io.weirlog.metadata.core.Feature;
 import io.weirlog.server.queue.Queues;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.WorkUpdate;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +36,13 @@ final class WorkSession implements AutoCloseable {
     private final String queue;
     private final WorkReads reads;
     private final HeldJobs held;
+    private final WorkCredit credit;
     private final WorkUpdates updates;
     private final SuspectTurns turns = new SuspectTurns();
     /// Its first half names the stream, and its second half counts the takes.
     private UUID lastTake = new UUID(UUID.randomUUID().getLeastSignificantBits(), 0);
 
-    private long credit;
+    private boolean lastTakeHadJobs;
     private Queues.@Nullable Taking taking;
     /// The result of the last take, until its read begins.
     private List<LeasedRange> leased = List.of();
@@ -51,12 +53,14 @@ final class WorkSession implements AutoCloseable {
 
     private record Reading(List<LeasedRange> ranges, CompletableFuture<WorkReads.Read> result) {}
 
-    WorkSession(WorkerCalls shared, WorkStream stream, String queue, WorkReads reads, HeldJobs held) {
+    WorkSession(
+            WorkerCalls shared, WorkStream stream, String queue, WorkReads reads, HeldJobs held, WorkCredit credit) {
         this.shared = shared;
         this.stream = stream;
         this.queue = queue;
         this.reads = reads;
         this.held = held;
+        this.credit = credit;
         this.updates = new WorkUpdates(stream, queue, held);
     }
 
@@ -72,18 +76,15 @@ final class WorkSession implements AutoCloseable {
     }
 
     void update(WorkUpdate update) {
-        if (update.getCredit() < 0) {
-            throw ProblemException.invalid("`credit` must not be negative: " + update.getCredit());
-        }
         if (update.getCancelCredit()) {
             cancelCredit();
         }
-        credit = Math.min(Integer.MAX_VALUE, credit + update.getCredit());
+        credit.grant(update.getCredit(), System.nanoTime());
         updates.add(update);
     }
 
     void cancelCredit() {
-        credit = 0;
+        credit.cancel();
         abandonAll();
     }
 
@@ -167,9 +168,19 @@ final class WorkSession implements AutoCloseable {
                 read();
             }
         }
-        long jobsMax = Math.min(credit, held.room()) - (reading == null ? 0 : WorkReads.jobs(reading.ranges()));
-        if (jobsMax > 0 && mayTake()) {
-            take((int) jobsMax, updates.startRound());
+        boolean leasesAhead = Feature.LEASES_AHEAD.isIn(shared.topics().image().featureLevel());
+        long ahead = leasesAhead ? credit.ahead(System.nanoTime()) : 0;
+        int coming = reading == null ? 0 : WorkReads.jobs(reading.ranges());
+        long jobsMax = Math.min(credit.jobs() + ahead, held.room()) - coming;
+        long prompt = Math.max(0, (leasesAhead ? credit.promptJobs() : credit.jobs()) - coming);
+        // A take for a busy worker does not wait, so it needs a reason. Each update brings at most one such take beyond
+        // the credit, which bounds the bytes that pile up behind a handler that hangs.
+        boolean isWanted = prompt > 0 || updates.hasGathered() || (lastTakeHadJobs && credit.jobs() > coming);
+        if (jobsMax > 0 && isWanted && mayTake()) {
+            take(
+                    (int) jobsMax,
+                    prompt < jobsMax ? (int) prompt : QueueRequest.Wish.ALL_PROMPT,
+                    ahead > 0 ? WorkCredit.RECENT_MILLIS : WAIT_MILLIS);
         } else if (!updates.isSettling()) {
             updates.startRound()
                     .ifPresent(round -> stream.when(settle(round), outcomes -> updates.settled(round, outcomes)));
@@ -190,17 +201,18 @@ final class WorkSession implements AutoCloseable {
         var suspect = new SuspectTurns.Suspect(
                 leased.getFirst().partition(), leased.getFirst().start());
         if (held.hasReserved() && held.isEmpty() && updates.isIdle()) {
-            turns.drained(System.nanoTime(), credit > 1);
+            turns.drained(System.nanoTime(), credit.jobs() > 1);
             read();
         } else if (turns.givesUp(suspect, System.nanoTime(), held.lastHeldNanos()) || !held.hasReserved()) {
             abandonAll();
         }
     }
 
-    private void take(int jobsMax, Optional<WorkUpdates.Round> round) {
+    private void take(int jobsMax, int promptJobs, long waitMillisMax) {
+        var round = updates.startRound();
         var othersFirst = turns.beginTake(System.nanoTime(), workerIsIdle());
         long othersWaitMillis = workerIsIdle() ? 0 : OTHERS_WAIT_MILLIS;
-        long waitMillis = othersFirst ? othersWaitMillis : WAIT_MILLIS;
+        long waitMillis = othersFirst ? othersWaitMillis : waitMillisMax;
         var wish = JobDelivery.wish(
                 jobsMax, reads.bytesMax(), round.isPresent() ? 0 : waitMillis, OptionalLong.of(held.leaseMillis()));
         var settlements = round.map(WorkUpdates.Round::settlements).orElse(List.of());
@@ -211,7 +223,7 @@ final class WorkSession implements AutoCloseable {
                         lastTake,
                         stream.holder(),
                         settlements,
-                        wish.passingSuspects(othersFirst),
+                        wish.passingSuspects(othersFirst).aheadAfter(promptJobs),
                         stream.rights());
         taking = begun;
         stream.when(begun.result(), taken -> {
@@ -225,6 +237,7 @@ final class WorkSession implements AutoCloseable {
     private void taken(List<LeasedRange> ranges) {
         taking = null;
         leased = ranges;
+        lastTakeHadJobs = !ranges.isEmpty();
         if (ranges.isEmpty()) {
             stream.endTurn();
             if (workerIsIdle()) {
@@ -250,7 +263,7 @@ final class WorkSession implements AutoCloseable {
             stream.releaseReserved();
             if (begun.equals(reading)) {
                 reading = null;
-                credit -= read.jobs().size();
+                credit.delivered(read.jobs().size(), System.nanoTime());
                 held.delivered(read.jobs());
                 stream.deliver(read, take);
             }

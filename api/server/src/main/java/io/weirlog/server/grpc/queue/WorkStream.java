@@ -123,6 +123,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
     private void open(WorkInitial initial) {
         var queue = initial.getQueue();
         var reads = new WorkReads(shared, this, initial);
+        var credit = new WorkCredit(initial);
         var lease = Receipts.leaseMillis("lease", initial.hasLease(), initial.getLease());
         long holdMillis = Receipts.leaseMillis("max_hold", initial.hasMaxHold(), initial.getMaxHold())
                 .orElse(HOLD_MILLIS_DEFAULT);
@@ -147,13 +148,16 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
             var held = new HeldJobs(shared, queue, leaseMillis, holdMillis, this::execute);
             // The answer replaces the worker's token, so it waits until the token has been used.
             received.ifPresentOrElse(
-                    take -> when(shared.queues().giveBackAfter(queue, take), _ -> begin(initial, reads, held, found)),
-                    () -> begin(initial, reads, held, found));
+                    take -> when(
+                            shared.queues().giveBackAfter(queue, take),
+                            _ -> begin(initial, reads, held, credit, found)),
+                    () -> begin(initial, reads, held, credit, found));
         });
     }
 
-    private void begin(WorkInitial initial, WorkReads reads, HeldJobs held, DescribeQueueResponse queue) {
-        session = new WorkSession(shared, this, initial.getQueue(), reads, held);
+    private void begin(
+            WorkInitial initial, WorkReads reads, HeldJobs held, WorkCredit credit, DescribeQueueResponse queue) {
+        session = new WorkSession(shared, this, initial.getQueue(), reads, held, credit);
         session.update(WorkUpdate.newBuilder().setCredit(initial.getCredit()).build());
         send(WorkResponse.newBuilder()
                 .setResumeToken(Uuids.bytes(session.lastTake()))

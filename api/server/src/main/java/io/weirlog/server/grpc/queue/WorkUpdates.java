@@ -68,6 +68,10 @@ final class WorkUpdates {
         return !inFlight.isEmpty();
     }
 
+    boolean hasGathered() {
+        return !gathered.isEmpty();
+    }
+
     boolean isIdle() {
         return inFlight.isEmpty() && gathered.isEmpty();
     }

@@ -138,6 +138,23 @@ class CrashingWorkersTest {
     }
 
     @Test
+    void jobsThatWaitedInADeadWorkerLoseNothingAndAreNotLeasedAheadAgain() throws InterruptedException {
+        var queue = queue("ahead", "running", "a", "b", "new");
+        try (var worker = new TestWorker(queue, credit(3).setPrefetch(2))) {
+            crash(queue, worker.jobs());
+        }
+        try (var worker = new TestWorker(queue, credit(3).setPrefetch(2))) {
+            for (var expected : List.of("running 2 true", "a 1 false", "b 1 false")) {
+                var jobs = worker.jobs();
+                var job = jobs.getFirst();
+                assertEquals(expected, TestQueue.value(job) + " " + job.getAttempt() + " " + job.getSuspect());
+                assertEquals(1, jobs.size());
+                finish(worker, jobs);
+            }
+        }
+    }
+
+    @Test
     void aTakeMarksASuspectOrSkipsIt() {
         var queue = queue("skips", "suspect", "other");
         crash(queue, queue.take(1));
