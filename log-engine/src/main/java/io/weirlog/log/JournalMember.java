@@ -76,7 +76,6 @@ final class JournalMember {
         } catch (IOException e) {
             return false; // The caller syncs the segment instead, which needs no read.
         } finally {
-
             segment.release();
         }
     }

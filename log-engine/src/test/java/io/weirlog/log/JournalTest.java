@@ -23,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -266,6 +269,69 @@ class JournalTest {
         assertEquals(List.of(), failed);
         fill(1);
         assertSurvive(List.of(log));
+    }
+
+    /// The kernel reports a failure to only one of two concurrent syncs (L6).
+    @Test
+    void aCheckpointThatFailsLosesNoAppendAndLetsNoOtherSyncSucceed() throws IOException {
+        while (checkpoints.isEmpty()) {
+            journal(1);
+        }
+        var acknowledged = log.logEndOffset().value() + 1;
+        var sync = new FutureTask<>(log::sync);
+        var isDuring = new AtomicBoolean(true);
+        disk.faults().onBoundary(_ -> {
+            if (isDuring.getAndSet(false)) {
+                assertDoesNotThrow(() -> journal(1));
+                assertDoesNotThrow(() -> log.append(List.of(TestLogs.batch(1, 9)), TestLogs.EPOCH, TestLogs.NOW));
+                var other = Thread.ofPlatform().daemon().start(sync);
+                while (other.getState() == Thread.State.RUNNABLE) {
+                    Thread.onSpinWait();
+                }
+                disk.faults().failNth(Operation.SYNC, 1);
+            }
+        });
+
+        checkpoints.remove().run();
+
+        var failure = assertThrows(ExecutionException.class, () -> sync.get(20, TimeUnit.SECONDS));
+        assertInstanceOf(LogPoisonedException.class, failure.getCause());
+        assertEquals(acknowledged, log.syncedOffset().value());
+        assertEquals(acknowledged, endAfterCrash());
+    }
+
+    /// Only real files take the writes past the page cache, and a wipe writes through it.
+    @Test
+    void aRealJournalRestoresItsLargestAppendsAfterAWipe(@TempDir Path folder) throws IOException {
+        var files = new FileStorage();
+        var live = Files.createDirectory(folder.resolve("live"));
+        var left = folder.resolve("left");
+        var segment = Path.of("orders-3", "00000000000000000000.log");
+        var valueBytes = Journal.APPEND_BYTES_MAX - 1000;
+        try (var real = Journal.create(files, live, new Journal.Options(2 << 20, false, 7), Runnable::run);
+                var written = PartitionLog.open(files, live.resolve("orders-3"), TestLogs.IDENTITY, CONFIG)) {
+            journal = real;
+            written.beginEpoch(TestLogs.EPOCH);
+            assertFalse(journaled(List.of(written), 10));
+            written.sync();
+            assertTrue(journaled(List.of(written), valueBytes));
+            real.wipe();
+            assertArrayEquals(new byte[2 << 20], Files.readAllBytes(live.resolve(Journal.FILE)));
+            var syncedBytes = written.sizeBytes();
+            assertTrue(journaled(List.of(written), valueBytes));
+            try (var all = Files.walk(live)) {
+                for (var file : all.toList()) {
+                    Files.copy(file, left.resolve(live.relativize(file)));
+                }
+            }
+            try (var out = files.openForWrite(left.resolve(segment))) {
+                out.truncate(syncedBytes);
+            }
+
+            JournalReplay.run(files, left, false);
+
+            assertEquals(-1, Files.mismatch(live.resolve(segment), left.resolve(segment)));
+        }
     }
 
     @ParameterizedTest

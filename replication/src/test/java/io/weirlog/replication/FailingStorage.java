@@ -128,11 +128,11 @@ public final class FailingStorage {
             if (method.getName().equals("syncData")) {
                 awaitDisk(path);
             }
-            if (method.getName().equals("write") || method.getName().equals("syncData")) {
+            if (method.getName().startsWith("write") || method.getName().equals("syncData")) {
                 awaitAnswer(path);
                 check(path);
             }
-            if (method.getName().equals("write") && full.stream().anyMatch(path::startsWith)) {
+            if (method.getName().startsWith("write") && full.stream().anyMatch(path::startsWith)) {
                 throw new IOException("No space left on device");
             }
             return forward(method, file, arguments);

@@ -35,7 +35,6 @@ final class JournalThread implements Execution.Pool {
 
     /// Runs a shard's turn soon. Returns false if the caller must wake the shard's own thread instead.
     boolean offer(CallerRunsExecutor.Task shard) {
-
         var isLate = isBusy && System.nanoTime() - patientUntilNanos > 0;
         if (isLate || !(shards.contains(shard) || shards.offer(shard))) {
             return false;
@@ -46,6 +45,7 @@ final class JournalThread implements Execution.Pool {
             }
             return true;
         } catch (RejectedExecutionException e) {
+            isAsked.set(false); // Otherwise later turns would wait for the stopped thread.
             return false;
         }
     }
@@ -63,7 +63,6 @@ final class JournalThread implements Execution.Pool {
     }
 
     private void timed(Runnable sync) {
-
         var begunNanos = System.nanoTime();
         sync.run();
         slowSyncs = System.nanoTime() - begunNanos < SLOW_NANOS ? 0 : Math.min(SLOW_SYNCS_MAX, slowSyncs + 1);

@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 /// @param lagMax `replica.lag.time.max.ms`: a follower that lags for longer leaves the in-sync set
 public record HostServices(
         BrokerId self,
-
         ReplicationClock clock,
         SyncScheduler syncer,
         ReplicaTransport transport,

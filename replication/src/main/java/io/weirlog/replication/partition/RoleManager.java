@@ -313,7 +313,6 @@ final class RoleManager implements RoleContext {
             published.know(ended.highWatermark());
             ended.leaveTo(former);
             role = null;
-
             published.lags(Map.of());
             ended.end(cause, message);
         }
@@ -352,7 +351,6 @@ final class RoleManager implements RoleContext {
     public void runOnDisk(PartitionRole asks, String what, LogWork.Step step, Runnable release) {
         var known = host.assignment();
         var openLog = log.current().orElseThrow();
-
         work.begin(
                 openLog,
                 what,

@@ -154,7 +154,6 @@ final class DiskSyncs {
     /// Completes once all requested syncs have ended.
     synchronized CompletableFuture<@Nullable Void> finish() {
         closing = true;
-
         begin();
         return finished;
     }
@@ -168,7 +167,6 @@ final class DiskSyncs {
 
     /// Must be called after [#finish], whether or not that has completed.
     void close() {
-
         threads.shutdown();
         journalThread.shutdown();
         if (shared == null || !finished.isDone()) {

@@ -45,7 +45,6 @@ final class WaitingLog implements SharedSync.Waiter {
 
     @Override
     public void synced(Offset end) {
-
         synced.accept(end);
     }
 
@@ -70,7 +69,6 @@ final class WaitingLog implements SharedSync.Waiter {
 
     /// Ends the sync, successful or not. Returns true if the caller must enqueue the log again.
     boolean ends() {
-
         var again = state == State.AGAIN;
         state = again ? State.WAITS : State.IDLE;
         return again;

@@ -78,4 +78,12 @@ class CallerRunsExecutorTest {
         CallerRunsExecutor.within(() -> CallerRunsExecutor.take(task("next")));
         assertEquals(List.of("next here"), done);
     }
+
+    @Test
+    void aStoppedJournalThreadTakesNoTurn() {
+        var journal = new JournalThread(Thread.ofPlatform().factory());
+        journal.shutdown();
+        assertFalse(journal.offer(task("first")));
+        assertFalse(journal.offer(task("second")));
+    }
 }

@@ -125,7 +125,6 @@ final class FrameChannel extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             peer.arriving();
-
             CallerRunsExecutor.within(() -> context.fireChannelRead(message));
         }
     }

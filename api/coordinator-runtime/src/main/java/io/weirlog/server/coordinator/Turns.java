@@ -68,7 +68,6 @@ final class Turns implements Executor, CallerRunsExecutor.Task {
 
     @Override
     public void here() {
-
         if (!taken.compareAndSet(false, true)) {
             return;
         }

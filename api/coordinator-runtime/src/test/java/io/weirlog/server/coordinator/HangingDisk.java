@@ -38,7 +38,7 @@ public final class HangingDisk extends ForwardingStorage {
         }
         return (WritableFile) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {WritableFile.class}, (_, method, arguments) -> {
-                    if (method.getName().equals("write") && answers.getCount() > 0) {
+                    if (method.getName().startsWith("write") && answers.getCount() > 0) {
                         stalled.add(Thread.currentThread());
                         awaitQuietly(answers);
                     }

@@ -106,7 +106,7 @@ public final class GroupServices implements AutoCloseable {
         this.commits = new OffsetCommits(
                 commit -> OffsetCommits.place(commit, topics.image()),
                 KnownEnds.of(partitions),
-                // A commit may arrive on a network thread, and a lookup may take a shard's turn.
+                // A commit may arrive on a network thread, and a lookup may read a log.
                 request -> offThread(() -> remote.ends().list(request)),
                 coordinator(),
                 OffsetCommits.ASK_MILLIS_MAX);

@@ -315,8 +315,7 @@ final class ProduceStream implements StreamObserver<Framed<ProduceRequest>>, Ope
     }
 
     /// Requests one more message for each answered request, unless the client has stopped reading. Must not run inside
-    /// the monitor, or inside a shard's turn on the network thread, where the next request is delivered before this
-    /// method returns.
+    /// the monitor, because on the network thread the next request is delivered before this method returns.
     private void requestOwed() {
         var owed = takeOwed();
         if (owed > 0) {
