@@ -2,6 +2,9 @@ package io.weirlog.record;
 
 /// Supplies the arrays in which batches are built.
 public interface ArraySource {
+    /// Room for an array's object header. G1 gives a large array whole regions, so an array of exactly 1 MiB takes two.
+    int OBJECT_HEADER_BYTES = 64;
+
     /// Arrays of the heap, left to the garbage collector.
     ArraySource HEAP = new ArraySource() {
         @Override

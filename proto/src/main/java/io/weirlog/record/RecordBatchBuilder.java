@@ -288,7 +288,8 @@ public final class RecordBatchBuilder {
             throw new IllegalStateException("a batch cannot have more than " + BYTES_MAX + " bytes");
         }
         // Powers of two: batches that began with different sizes then reuse each other's arrays.
-        var larger = arrays.take((int) Math.min(BYTES_MAX, 2 * Long.highestOneBit(needed - 1)));
+        var objectBytes = 2 * Long.highestOneBit(needed + ArraySource.OBJECT_HEADER_BYTES - 1);
+        var larger = arrays.take((int) Math.min(BYTES_MAX, objectBytes - ArraySource.OBJECT_HEADER_BYTES));
         System.arraycopy(array, 0, larger, 0, size);
         arrays.giveBack(array);
         array = larger;

@@ -16,6 +16,8 @@ final class BatchArrays implements ArraySource {
     private static final int BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final int STEPS = 8;
     private static final int SPARE_PART = 8;
+    /// From this size on, it matters how arrays fit into the collector's regions.
+    private static final int LARGE_BYTES = 256 * 1024;
 
     private final BufferMemory memory;
     private final NavigableMap<Integer, Shelf> free = new TreeMap<>();
@@ -54,7 +56,8 @@ final class BatchArrays implements ArraySource {
 
     private static int size(int bytes) {
         var step = Math.max(1, Integer.highestOneBit(bytes) / STEPS);
-        return (int) Math.min(BYTES_MAX, (bytes + step - 1L) / step * step);
+        var size = (int) Math.min(BYTES_MAX, (bytes + step - 1L) / step * step);
+        return size >= LARGE_BYTES && size - OBJECT_HEADER_BYTES >= bytes ? size - OBJECT_HEADER_BYTES : size;
     }
 
     private long freeBytesMax() {

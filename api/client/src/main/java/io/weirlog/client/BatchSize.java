@@ -1,5 +1,6 @@
 package io.weirlog.client;
 
+import io.weirlog.record.ArraySource;
 import java.time.Duration;
 
 /// Decides the size of a full batch. Any thread may read it, and only the sender thread reports events.
@@ -14,7 +15,7 @@ final class BatchSize {
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
     /// The buffer holds at least this many large batches, so that some can fill while others are in flight.
     private static final int BUFFER_PART = 16;
-    /// G1 gives a large array whole regions, up to twice its size. A small heap has no room for that.
+    /// Building, splitting and sending a batch need memory beside the buffer. A small heap has little of that.
     private static final int HEAP_PART = 512;
     /// A batch size that every broker accepts, used until a broker reports its limit.
     private static final int UNTOLD_BYTES_MAX = 1024 * 1024;
@@ -33,7 +34,8 @@ final class BatchSize {
         smallBytes = options.hasFixedBatchBytes() ? options.batchBytes() : SMALL_BYTES;
         // Without sequence numbers, a batch that is too large for its topic cannot be split once the next is appended.
         var isSplittable = options.isIdempotent() || options.maxInFlightPerPartition() == 1;
-        var roomBytes = isSplittable ? Math.min(options.bufferBytes() / BUFFER_PART, heapBytes / HEAP_PART) : 0;
+        var arrayBytes = heapBytes / HEAP_PART - ArraySource.OBJECT_HEADER_BYTES;
+        var roomBytes = isSplittable ? Math.min(options.bufferBytes() / BUFFER_PART, arrayBytes) : 0;
         largeBytes = (int) Math.max(smallBytes, Math.min(roomBytes, options.batchBytes()));
         slowNanos = options.requestTimeout().toNanos() / 3;
         secondBeganNanos = nowNanos;

@@ -41,6 +41,21 @@ class BatchArraysTest {
         }
     }
 
+    /// G1's smallest region has 1 MiB. With two for each batch, a full buffer would take twice its size.
+    @Test
+    void aFullBatchFitsOneRegionOfTheHeapWithItsObjectHeader() {
+        var encoding = new ProducerBatch.Encoding(Compression.NONE, false, arrays);
+        for (var initialBytes : new int[] {1024, 1_000_000}) {
+            var batch = new ProducerBatch(PARTITION, ByteString.EMPTY, 0, encoding, initialBytes, 1);
+            while (batch.takes(ByteString.EMPTY, 1100, 1_000_000)) {
+                batch.add(ProducerRecord.of("t", "v".repeat(1000)), 1100, IGNORED);
+            }
+            batch.shut();
+            batch.encode();
+            assertTrue(batch.encoded().array().length + 16 <= 1 << 20, () -> "began with " + initialBytes);
+        }
+    }
+
     @Test
     void keepsNoMoreThanTheRecordsLeaveAndAnEighth() throws Exception {
         var taken = Stream.generate(() -> arrays.take(64 * 1024)).limit(6).toList();
