@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.weirlog.client.NewTopic;
+import io.weirlog.client.ProducerOptions;
+import io.weirlog.deploy.Repository;
+import io.weirlog.deploy.Run;
 import io.weirlog.memory.Holder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -180,6 +184,44 @@ class SmallHeapTest {
         assertTrue(refusal.names("connections", MORE_FILES), refusal::getMessage);
         clients.written.appendEverywhere(clients.socket());
         survive(Filling.CONNECTIONS);
+    }
+
+    /// Each producer writes more than its buffer holds, and the last one more than its heap.
+    @Test
+    void largeBatchesWithSmallClients() throws Exception {
+        node.start(prefix);
+        var value = "v".repeat(100);
+        var filling = ProducerOptions.builder().batchBytes(1_000_000).linger(Duration.ofMinutes(1));
+        try (var client = node.client()) {
+            client.admin().createTopic(NewTopic.named("large").withPartitions(6));
+            try (var producer = client.producer(filling.build())) {
+                for (int key = 1; key <= 400_000; key++) {
+                    var _ = producer.send("large", "a" + key, value);
+                }
+            }
+        }
+        var produce = "produce large --key-separator :";
+        shell("seq 400000 | sed 's/.*/b&:" + value + "/' | " + weirlog(128, produce));
+        shell("seq 700000 | sed 's/.*/c&:" + value + "/' | " + weirlog(64, produce));
+
+        var counts = shell(weirlog(64, "consume large --print key") + " | cut -c1 | sort | uniq -c");
+        assertEquals(
+                List.of("400000 a", "400000 b", "700000 c"),
+                counts.stream().map(String::strip).toList());
+        node.assertSound();
+    }
+
+    private String weirlog(int heapMib, String command) {
+        return "WEIRLOG_JAVA_OPTS='-Xmx" + heapMib + "m -XX:+UseG1GC -XX:TieredStopAtLevel=1"
+                + " -XX:+ExitOnOutOfMemoryError' ./weirlog " + command + " -b " + node.address();
+    }
+
+    private List<String> shell(String command) throws InterruptedException {
+        try (var run = Run.shell(command, Repository.ROOT)) {
+            var lines = run.success(SmallNode.PATIENCE.toSeconds());
+            say(run.output());
+            return lines;
+        }
     }
 
     private void start() throws Exception {

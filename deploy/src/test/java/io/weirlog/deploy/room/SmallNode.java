@@ -116,9 +116,13 @@ final class SmallNode implements AutoCloseable {
                 .build();
     }
 
+    String address() {
+        return HOST + ":" + ports.getFirst();
+    }
+
     WeirlogClient client() {
         return WeirlogClient.builder()
-                .bootstrap(HOST + ":" + ports.getFirst())
+                .bootstrap(address())
                 .requestTimeout(PATIENCE)
                 .build();
     }
