@@ -35,9 +35,17 @@ public final class Main {
         Logging.ownProcess();
     }
 
+    static void exit(int code) {
+        try {
+            stopEventLoops();
+        } finally {
+            System.exit(code); // Also if the heap has run out.
+        }
+    }
+
     /// The JVM's exit waits 300 ms for threads in native code, such as gRPC's shared event loops in their poll. gRPC
     /// stops them only a second after its last channel, and offers them only as the scheduler of a transport.
-    static void exit(int code) {
+    private static void stopEventLoops() {
         if (Thread.getAllStackTraces().keySet().stream()
                 .anyMatch(thread -> thread.getName().startsWith("grpc-default-worker"))) {
             var unused = NettyChannelBuilder.forAddress("127.0.0.1", 1).usePlaintext();
@@ -45,7 +53,6 @@ public final class Main {
                     .getScheduledExecutorService()
                     .shutdown();
         }
-        System.exit(code);
     }
 
     /// Returns the exit code.

@@ -277,6 +277,10 @@ class CommittedReadingTest {
         assertEquals(List.of("a"), consume("ended --group readers --max-records 1"));
         assertEquals(List.of("b", "c"), consume("ended --group readers"));
         assertEquals(11, described("readers").getCommitted().getNextOffset());
+
+        at("ended", 9);
+        assertEquals(List.of(), run("consume ended --group at-ended"));
+        assertEquals(11, described("at-ended").getCommitted().getNextOffset());
     }
 
     @Test

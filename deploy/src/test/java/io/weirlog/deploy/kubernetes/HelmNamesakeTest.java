@@ -34,7 +34,7 @@ class HelmNamesakeTest extends OnKubernetes {
         kubectl wait --for=condition=Ready pod/client --timeout=5m
         """;
 
-    private static final String CONSUME = "consume %s --from earliest --print value --max-records %d 2>/dev/null";
+    private static final String CONSUME = "consume %s --max-records %d --timeout 5s 2>/dev/null";
 
     private Release remote;
 

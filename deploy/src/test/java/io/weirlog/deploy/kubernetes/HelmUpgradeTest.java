@@ -48,7 +48,7 @@ class HelmUpgradeTest extends OnKubernetes {
         release.weirlog("queue work mail --max-jobs 1 -- sh -c 'exit 65'");
         for (var topic : List.of("mail", "mail.dead")) {
             assertContains(
-                    release.weirlog("consume " + topic + " --group audit --from earliest --max-records 1"), "welcome");
+                    release.weirlog("consume " + topic + " --group audit --max-records 1 --timeout 1m"), "welcome");
         }
     }
 

@@ -259,6 +259,8 @@ public final class ConsumeCommand extends ClientCommand {
             // `caughtUp` warns of an open transaction, which also concerns a user who follows the topic.
             if (records.isEmpty() && idle.isOver(consumer.caughtUp(), System.nanoTime()) && !follow) {
                 requireEnd(consumer, range);
+                // The last poll may have passed markers and aborted records.
+                listener.flushed(true);
                 break;
             }
             for (var record : records.subList(0, (int) Math.min(left, records.size()))) {
