@@ -202,7 +202,7 @@ brokerTest('a consumer returns the same records as fetch', {}, async ({ client, 
   const data = [null, '', 'text'];
   const records = data.flatMap((key) => data.flatMap((value) =>
     [[], [['a', key], ['é', value], ['a', 'last']]].map((headers) => ({ topic, key, value, headers }))));
-  // The markers of the transactions leave gaps between the offsets.
+  // The marker of the first write leaves a gap between the offsets.
   for (const part of [records, records]) await client.write(part);
   const { records: expected } = await client.fetch({ topic, partition: 0, offset: 0 });
   assert.deepEqual(await take(client.consumer(topic), 2 * records.length), expected);

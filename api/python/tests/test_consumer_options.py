@@ -19,7 +19,7 @@ class ConsumerOptionsTest(BrokerTest):
             time = datetime.fromtimestamp(now - chance.uniform(0, 60), UTC)
             return weirlog.NewRecord(data(), key=data(), headers=headers, timestamp=time)
 
-        for count in (1, 200, 3):  # The marker of each write leaves a gap in the offsets.
+        for count in (1, 200, 3):  # The marker of the first write leaves a gap in the offsets.
             self.client.write({topic: [record() for _ in range(count)]})
         expected = self.client.fetch(topic, 0, 0).records
         self.assertEqual(204, len(expected))

@@ -15,6 +15,7 @@ import io.weirlog.v1.Problem;
 import io.weirlog.v1.PutRequest;
 import io.weirlog.v1.QueueServiceGrpc;
 import io.weirlog.v1.TransactionServiceGrpc;
+import io.weirlog.v1.WriteRequest;
 import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,8 @@ public final class RepeatRule implements ServerInterceptor {
 
     private static final Metadata.Key<String> EARLIER_ATTEMPTS =
             Metadata.Key.of("grpc-previous-rpc-attempts", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> PROXY_ATTEMPT =
+            Metadata.Key.of("x-envoy-attempt-count", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> PUSHBACK =
             Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
     /// gRPC makes at most five attempts, and its random backoff can use them up before a failover has ended.
@@ -72,6 +75,22 @@ public final class RepeatRule implements ServerInterceptor {
         return millis < millisLeft ? millis : -1;
     }
 
+    /// A service mesh repeats calls unknown to their client. If the repetition's ticket were refused, the client would
+    /// store the records again (ADR 194).
+    @SuppressWarnings("unchecked") // Each case returns the type that it has matched.
+    private static <Q> Q inDoubt(Q request) {
+        if (request instanceof PutRequest put && !put.getTicket().isEmpty()) {
+            return (Q) put.toBuilder().setInDoubt(true).build();
+        }
+        return request instanceof WriteRequest write && !write.getTicket().isEmpty()
+                ? (Q) write.toBuilder().setInDoubt(true).build()
+                : request;
+    }
+
+    private static int number(Metadata headers, Metadata.Key<String> key) {
+        return Objects.requireNonNullElse(Ints.tryParse(String.valueOf(headers.get(key))), 0);
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
@@ -80,7 +99,8 @@ public final class RepeatRule implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         var deadline = Context.current().getDeadline();
-        int earlier = Objects.requireNonNullElse(Ints.tryParse(String.valueOf(headers.get(EARLIER_ATTEMPTS))), 0);
+        int earlier = number(headers, EARLIER_ATTEMPTS);
+        boolean isRepeated = earlier > 0 || number(headers, PROXY_ATTEMPT) > 1;
         var lacksId = new AtomicBoolean();
         var deciding = new SimpleForwardingServerCall<>(call) {
             @Override
@@ -106,7 +126,7 @@ public final class RepeatRule implements ServerInterceptor {
             @Override
             public void onMessage(Q request) {
                 lacksId.set(request instanceof PutRequest put && !put.hasRequestId());
-                super.onMessage(request);
+                super.onMessage(isRepeated ? inDoubt(request) : request);
             }
         };
     }

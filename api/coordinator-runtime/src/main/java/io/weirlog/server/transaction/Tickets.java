@@ -13,6 +13,7 @@ import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ProblemException;
 import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.RecordList;
 import io.weirlog.v1.TopicRecords;
@@ -109,14 +110,17 @@ public final class Tickets {
                         .setProducer(producer)
                         .build())
                 .thenApply(part::written)
-                .exceptionallyCompose(failure -> !request.inDoubt() && isRefusal(failure)
-                        ? CompletableFuture.completedFuture(REFUSED)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure -> failed(request, Relay.problem(topics.self(), failure)));
     }
 
-    private boolean isRefusal(Throwable failure) {
-        return Problems.outcome(Relay.problem(topics.self(), failure))
-                .equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED));
+    /// A full quota or a closed topic refuses an append before the partition looks for its first attempt.
+    private static CompletableFuture<WriteResponse> failed(Request request, Problem problem) {
+        return !request.inDoubt()
+                        && Problems.outcome(problem).equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED))
+                ? CompletableFuture.completedFuture(REFUSED)
+                : ProblemException.failed(problem.toBuilder()
+                        .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
+                        .build());
     }
 
     private ByteString next(TopicImage topic, Optional<WriteTicket> used) {

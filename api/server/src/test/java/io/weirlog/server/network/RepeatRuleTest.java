@@ -8,10 +8,13 @@ import com.google.common.collect.Sets;
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.google.gson.reflect.TypeToken;
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.weirlog.metadata.access.QuotaKey;
 import io.weirlog.server.MirrorProblems;
 import io.weirlog.server.QuotaProblems;
@@ -129,6 +132,43 @@ class RepeatRuleTest {
                         .map(name -> name.getAsJsonObject().get("service").getAsString() + "/"
                                 + name.getAsJsonObject().get("method").getAsString())
                         .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void aTicketIsInDoubtIfAProxyOrGrpcRepeatsItsCall() throws IOException {
+        var service = new ServiceBuilder(QueueServiceGrpc.getServiceDescriptor())
+                .unary(
+                        QueueServiceGrpc.getPutMethod(),
+                        put -> PutResponse.newBuilder()
+                                .setRepeated(put.getInDoubt())
+                                .build())
+                .build();
+        var name = InProcessServerBuilder.generateName();
+        var server = InProcessServerBuilder.forName(name)
+                .addService(service)
+                .intercept(new RepeatRule())
+                .build()
+                .start();
+        var channel = InProcessChannelBuilder.forName(name).disableRetry().build();
+        var put = PutRequest.newBuilder()
+                .setTicket(ByteString.copyFromUtf8("ticket"))
+                .build();
+        try {
+            Map.of("x-envoy-attempt-count", 1, "grpc-previous-rpc-attempts", 0).forEach((header, first) -> {
+                for (int repeats = 0; repeats < 2; repeats++) {
+                    var headers = new Metadata();
+                    headers.put(
+                            Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER),
+                            Integer.toString(first + repeats));
+                    var stub = QueueServiceGrpc.newBlockingStub(channel)
+                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+                    assertEquals(repeats > 0, stub.put(put).getRepeated(), header);
+                }
+            });
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
     }
 
     private static <T> T failOr(ArrayDeque<Problem> failures, T response) {

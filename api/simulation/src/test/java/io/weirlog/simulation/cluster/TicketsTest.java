@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -141,6 +142,18 @@ class TicketsTest {
         }
         assertEquals(1, Collections.frequency(other.committedValues(TOPIC, 0), "once"));
         assertEquals(List.of("next"), other.committedValues(TOPIC, 1));
+    }
+
+    @Test
+    void aRefusedRepetitionDoesNotDenyItsFirstAttempt() {
+        var node = ofOne(Map.of(), 1).node(1);
+        var request = request(
+                "x".repeat(3_000),
+                write(node, request("first", ByteString.EMPTY)).getTicket());
+        write(node, request);
+        node.client().admin().alterTopic(TOPIC, Map.of("max.message.bytes", "2000"), Set.of());
+        var failure = assertThrows(StatusRuntimeException.class, () -> write(node, request.setInDoubt(true)));
+        assertEquals("UNKNOWN", Problems.fromThrowable(failure).getMetadataOrThrow(Problems.OUTCOME_KEY));
     }
 
     @Test
