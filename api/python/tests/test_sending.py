@@ -1,5 +1,6 @@
 """How batches travel on the Produce stream, and what a single call costs."""
 
+import gc
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from math import inf
@@ -10,6 +11,7 @@ import grpc
 import weirlog
 from fake_broker import FakeBrokerTest, refuse
 from support import DEADLINE, until
+from weirlog._duplex import Stream
 
 
 class StreamTest(FakeBrokerTest):
@@ -83,6 +85,27 @@ class StreamTest(FakeBrokerTest):
         for value in "bc":
             producer.send("t", value).result(DEADLINE)
         self.assertEqual((["a", "b"], ["c"]), (self.broker.values, other.values))
+
+    def test_a_stream_that_keeps_refusing_is_left_for_one_that_a_proxy_may_lead_elsewhere(self) -> None:
+        def refuse_on_the_first_stream(call: grpc.ServicerContext) -> None:
+            if self.broker.calls.count("Produce") == 1:
+                refuse(call, "UNAVAILABLE", "METADATA_UNAVAILABLE")
+
+        self.enterContext(patch("weirlog._sender._RENEW_SECONDS", 0))
+        self.broker.before["Append"] = refuse_on_the_first_stream
+        self.assertEqual(0, self.client().producer().send("t", "a").result(DEADLINE).offset)
+
+    def test_a_closed_client_leaves_no_stream_to_the_garbage_collector(self) -> None:
+        def count_streams() -> int:
+            return sum(type(one) is Stream for one in gc.get_objects())
+
+        gc.collect()
+        gc.disable()
+        self.addCleanup(gc.enable)
+        before = count_streams()
+        with self.client() as client:
+            client.producer().send("t", "a").result(DEADLINE)
+        until(lambda: count_streams() <= before)
 
     def test_a_throttled_batch_is_not_sent_again(self) -> None:
         client, release = self.client(), threading.Event()

@@ -12,8 +12,9 @@ from typing import Literal
 
 from google.protobuf.message import Message
 
-from ._connection import Connection, R
+from ._connection import Connection
 from ._connections import AVOID_SECONDS, Connections
+from ._duplex import R
 from ._errors import AccessError, ClosedError, NotFoundError, WeirlogError
 from ._failure import Failure
 from ._guest import is_guest, to_client_thread

@@ -4,19 +4,17 @@ They use grpcio's threaded API: grpc.aio shares one poller among event loops, an
 """
 
 import asyncio
-import contextlib
-import queue
 import sys
-import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from math import inf
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import grpc
 from google.protobuf.message import Message
 
 from ._call import Call
+from ._duplex import R, Receiver, Stream
 from ._failure import Failure, of_call
 from ._guest import is_guest, to_client_thread
 from ._identity import Identity
@@ -25,12 +23,9 @@ from ._runtime import from_any_thread, under_gevent
 from ._sites import SiteReport, report_of
 from ._transport import Transport
 
-R = TypeVar("R", bound=Message)
 Headers = list[tuple[str, str]]
-Receiver = Callable[[R | Failure], None]
 
 _PROBE_SECONDS = 30.0
-_RECEIVE_STEPS = 4
 # A guest waits this long for its answer. Then the client's thread takes over, which notices a broker that hangs.
 _GUEST_SECONDS = 0.1
 # It needs no login, and a broker of another cluster refuses it like any call that names a cluster.
@@ -42,73 +37,6 @@ _IDLE_SECONDS_MAX = 1.0
 def _blocks_gevent() -> bool:
     """gRPC's threads are greenlets under gevent. Unless gRPC knows that, a long call blocks the whole process."""
     return under_gevent() and not getattr(sys.modules.get("grpc._cython.cygrpc"), "g_gevent_activated", True)
-
-
-class Stream(Generic[R]):
-    """A bidirectional call. Any thread may send. The credit that the caller grants bounds the inbox."""
-
-    def __init__(
-        self, start: Callable[[Iterator[bytes]], Any], connection: "Connection", receiver: Receiver[R] | None
-    ) -> None:
-        """A `receiver` takes the place of the inbox."""
-        self.connection = connection
-        self.entry = entry = Call(self._fail, pinned=False)
-        self._route, self._transport = connection.route, connection.transport
-        self._outbox: queue.SimpleQueue[bytes | None] = queue.SimpleQueue()
-        self._inbox: asyncio.Queue[R | Failure] = asyncio.Queue()
-        self._answered = from_any_thread(lambda found: connection.note_answer(entry, found))
-        self._ended = from_any_thread(lambda failure: connection.end_call(entry, failure))
-        self._call = start(self._requests())
-        self._call.add_callback(self._transport.note_thread)
-        # A field would form a cycle with the receiver, and keep gRPC's objects until a garbage collection.
-        deliver = from_any_thread(receiver or self._inbox.put_nowait)
-        threading.Thread(target=self._read, args=(deliver,), name="weirlog-stream", daemon=True).start()
-
-    def send(self, request: Message | bytes | None) -> None:
-        """None ends the client's side."""
-        self._outbox.put(request.SerializeToString() if isinstance(request, Message) else request)
-
-    async def receive(self, timeout: float | None) -> R:
-        """Waits in steps. A call that keeps the interpreter's lock also stalls the reader, and uses up only one."""
-        for _ in range(_RECEIVE_STEPS):
-            with contextlib.suppress(TimeoutError):
-                async with asyncio.timeout(timeout and timeout / _RECEIVE_STEPS):
-                    received = await self._inbox.get()
-                if isinstance(received, Failure):
-                    raise received
-                return received
-        raise Failure("DEADLINE_EXCEEDED", f"{self._route} did not answer in time: check the broker")
-
-    def cancel(self) -> None:
-        self._call.cancel()
-        self.send(None)
-
-    def _fail(self, failure: Failure) -> None:
-        self._inbox.put_nowait(failure)
-        self.cancel()
-
-    def _requests(self) -> Iterator[bytes]:
-        self._transport.note_thread()
-        while (request := self._outbox.get()) is not None:
-            yield request
-
-    def _read(self, deliver: Receiver[R]) -> None:
-        self._transport.note_thread()
-        end = Failure("UNAVAILABLE", f"{self.connection.address} has ended the stream")
-        broken = None
-        try:
-            for number, response in enumerate(self._call):
-                if not number:
-                    self._answered(self._call.initial_metadata())
-                deliver(response)
-        except grpc.RpcError as call:
-            end = broken = of_call(call, self._route)
-        except ValueError:
-            pass  # The channel was closed between two reads.
-        finally:
-            self.send(None)  # gRPC's thread would wait for further requests.
-            self._ended(broken)
-            deliver(end)
 
 
 class Connection:
@@ -239,7 +167,9 @@ class Connection:
 
     def carrier(self, method: str, response: type[R], receiver: Receiver[R], *, gzip: bool) -> Stream[R]:
         """Opens a stream that ends with the channel. Its user must `begin` and end a call for each of its requests."""
-        return self._stream(method, response, self.expected, receiver, gzip=gzip)
+        stream = self._stream(method, response, self.expected, receiver, gzip=gzip)
+        stream.entry.ended()  # `close` does not know this call, and its end may come after the loop has closed.
+        return stream
 
     async def open(self, method: str, initial: Message, response: type[R], timeout: float) -> tuple[Stream[R], R]:
         """Returns a stream, and the answer to its first message."""

@@ -1,7 +1,8 @@
 """Carries a producer's appends to each broker on one Produce stream. Those that are ready together share a message.
 
 The connection treats each unanswered append as a call, so it leaves a silent or fenced broker as any call does. Once an
-append is abandoned, its stream takes no more, and is cancelled after the other answers.
+append is abandoned, its stream takes no more, and is cancelled after the other answers. A refusal also renews the
+stream: behind a proxy the next one may reach a sound broker, or the site that has become the primary.
 """
 
 import asyncio
@@ -23,6 +24,8 @@ from ._serialize import field
 _GROUP_BYTES_MAX = 200_000
 # A stream costs two threads, so it ends after this time without an append.
 _IDLE_SECONDS = 10.0
+# A younger stream outlasts refusals, so that the retries of many partitions do not start threads for each.
+_RENEW_SECONDS = 0.5
 
 
 @dataclasses.dataclass
@@ -61,7 +64,7 @@ class Senders:
     async def append(self, to: Connection, append: Append, timeout: float) -> pb.AppendResult:
         """Makes one attempt. Raises a Failure if the broker gives no result."""
         sender = self._latest.get(to)
-        if not (sender and sender.is_open and sender.login == (to.token, to.expected)):
+        if to.retired or not (sender and sender.is_open and sender.login == (to.token, to.expected)):
             if sender:
                 sender.close()
             self._latest = {at: one for at, one in self._latest.items() if one.is_open}
@@ -85,7 +88,7 @@ class _Sender:
         self._awaited: set[_Attempt] = set()
         self._queued: deque[_Attempt] = deque()
         self._sent: dict[int, _Attempt] = {}
-        self._throttled_until = -inf
+        self._opened, self._throttled_until = monotonic(), -inf
         self._idle = self._loop.call_later(_IDLE_SECONDS, self.close)
 
     async def append(self, append: Append, timeout: float) -> pb.AppendResult:
@@ -174,6 +177,8 @@ class _Sender:
                 for result in response.results.results or [response.result]:
                     if answered := self._sent.pop(result.correlation_id, None):
                         answered.end(result)
+                    if result.HasField("failure") and monotonic() - self._opened >= _RENEW_SECONDS:
+                        self.close()
             case "throttled":
                 self._throttled_until = monotonic() + response.throttled.delay.ToMilliseconds() / 1000
             case "draining":

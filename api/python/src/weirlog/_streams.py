@@ -8,8 +8,9 @@ from time import monotonic
 
 from ._cluster import METADATA_MAX_AGE
 from ._columns import decode_batch
-from ._connection import Connection, Stream
+from ._connection import Connection
 from ._cursor import Cursor, Link
+from ._duplex import Stream
 from ._errors import PartitionLostError, WeirlogError, is_outage
 from ._failure import Failure, of_problem
 from ._handover import log

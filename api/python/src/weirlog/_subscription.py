@@ -9,8 +9,9 @@ from functools import partial
 from typing import Literal
 
 from ._cluster import Attempt, Cluster
-from ._connection import Connection, Stream
+from ._connection import Connection
 from ._cursor import Assignment
+from ._duplex import Stream
 from ._partitions import find_offset
 from ._proto import cluster_pb2, common_pb2
 from ._proto import consumer_pb2 as pb

@@ -4,7 +4,8 @@ import asyncio
 from collections.abc import Callable
 
 from ._cluster import Cluster
-from ._connection import Connection, Stream
+from ._connection import Connection
+from ._duplex import Stream
 from ._errors import WeirlogError, is_outage
 from ._failure import Failure, of_problem
 from ._handover import log
