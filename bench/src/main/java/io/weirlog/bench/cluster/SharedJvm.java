@@ -1,5 +1,7 @@
 package io.weirlog.bench.cluster;
 
+import java.time.Duration;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,9 +10,12 @@ import java.util.Objects;
 /// Calls a program's `main` several times at once. The first argument names its class. Each further one holds the
 /// arguments of one call, a line for each.
 final class SharedJvm {
+    /// Each call configures the JVM's logging, which is not safe for two at once.
+    private static final Duration HEAD_START = Duration.ofSeconds(3);
+
     private SharedJvm() {}
 
-    public static void main(String[] arguments) throws ReflectiveOperationException {
+    public static void main(String[] arguments) throws ReflectiveOperationException, InterruptedException {
         var main = Class.forName(arguments[0]).getMethod("main", String[].class);
         for (var i = 1; i < arguments.length; i++) {
             Object own = arguments[i].split("\n", -1);
@@ -20,7 +25,7 @@ final class SharedJvm {
                 } catch (ReflectiveOperationException e) {
                     throw new IllegalStateException(e);
                 }
-            });
+            }).join(HEAD_START);
         }
     }
 
