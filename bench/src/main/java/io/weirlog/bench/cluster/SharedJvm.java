@@ -1,10 +1,9 @@
 package io.weirlog.bench.cluster;
 
-import java.time.Duration;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 
 /// Calls a program's `main` several times at once. The first argument names its class. Each further one holds the
@@ -19,13 +18,16 @@ final class SharedJvm {
         var main = Class.forName(arguments[0]).getMethod("main", String[].class);
         for (var i = 1; i < arguments.length; i++) {
             Object own = arguments[i].split("\n", -1);
-            Thread.ofPlatform().name("main-" + i).start(() -> {
-                try {
-                    main.invoke(null, own);
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException(e);
-                }
-            }).join(HEAD_START);
+            Thread.ofPlatform()
+                    .name("main-" + i)
+                    .start(() -> {
+                        try {
+                            main.invoke(null, own);
+                        } catch (ReflectiveOperationException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    })
+                    .join(HEAD_START);
         }
     }
 

@@ -26,10 +26,10 @@ public interface ReplicaTransport {
         };
     };
 
-    /// Returns a timer for messages that streams delay by a few milliseconds. A task that a transport thread schedules
-    /// runs on that thread, which is awake more often than others and owns the connections.
+    /// Returns a timer for messages that streams delay by a few milliseconds. Its tasks run on a transport thread,
+    /// which is awake more often than others and owns the connections.
     ///
-    /// @param otherwise the timer for all other threads
+    /// @param otherwise the timer of a transport without threads
     default DelayedTasks timer(DelayedTasks otherwise) {
         return otherwise;
     }

@@ -55,7 +55,7 @@ public final class BrokerTransport implements ReplicaTransport, AutoCloseable {
 
     @Override
     public DelayedTasks timer(DelayedTasks otherwise) {
-        return threads.timer(otherwise);
+        return threads.timer();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weirlog.log.DelayedTasks;
 import io.weirlog.replication.execution.CallerRunsExecutor;
+import io.weirlog.server.Timers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,23 +78,9 @@ public final class StreamThreads implements AutoCloseable {
     }
 
     /// See [io.weirlog.replication.link.ReplicaTransport#timer].
-    DelayedTasks timer(DelayedTasks otherwise) {
-        return (task, delayMillis) -> {
-            if (!schedule(threads, task, delayMillis) && !schedule(following, task, delayMillis)) {
-                otherwise.schedule(task, delayMillis);
-            }
-        };
-    }
-
-    /// Schedules the task on the current thread. Returns false if that thread is not in the group.
-    private static boolean schedule(EventLoopGroup group, Runnable task, long delayMillis) {
-        for (var thread : group) {
-            if (thread.inEventLoop()) {
-                var _ = thread.schedule(() -> CallerRunsExecutor.within(task), delayMillis, TimeUnit.MILLISECONDS);
-                return true;
-            }
-        }
-        return false;
+    DelayedTasks timer() {
+        var thread = threads.next();
+        return (task, delayMillis) -> Timers.trySchedule(thread, delayMillis, () -> CallerRunsExecutor.within(task));
     }
 
     boolean areClosing() {
