@@ -52,6 +52,9 @@ final class RecordSearch {
     /// Whether a partition was left before its end, because the result has no room for its later records.
     private boolean cut;
 
+    /// How many partitions a response has room for. A page costs it a whole batch, however little of it is wanted.
+    private int partitionsMax = FETCH_BYTES / PARTITION_BYTES_MIN;
+
     private long deletedOffsets;
     private long scannedBytes;
     /// The part of `scannedBytes` that decoding has added.
@@ -108,21 +111,27 @@ final class RecordSearch {
                 .setMaxBytes(FETCH_BYTES)
                 .setMaxWait(RecordsJson.proto(wait));
         // One partition must not fill the response with records that lie past its end, or that older ones replace.
-        int bytesEach = Math.max(PARTITION_BYTES_MIN, FETCH_BYTES / unread.size());
+        int shares = Math.min(partitionsMax, unread.size());
         for (var partition : unread) {
             request.addPartitions(FetchPartition.newBuilder()
                     .setTopic(topic)
                     .setPartition(partition)
-                    .setMaxBytes(bytesEach)
+                    .setMaxBytes(FETCH_BYTES / shares)
                     .setMaxRecords(recordsMax(partition))
                     .setOffset(position(partition)));
         }
         var answers =
                 ChargedResponses.fetch(consumer.apply(wait), request.build()).getPartitionsList();
-        var anyRecords = answers.stream().anyMatch(one -> one.getRecords().getRecordsCount() > 0);
+        long served = answers.stream()
+                .filter(one -> one.getRecords().getRecordsCount() > 0)
+                .count();
         var moved = false;
         for (var fetched : answers) {
-            moved |= fetched.hasProblem() ? failed(fetched) : take(fetched, anyRecords);
+            var hasMoved = fetched.hasProblem() ? failed(fetched) : take(fetched, served > 0);
+            if (!hasMoved && served > 0 && 2 * served < shares) {
+                partitionsMax = (int) served;
+            }
+            moved |= hasMoved;
         }
         found.charge(memory);
         return moved;

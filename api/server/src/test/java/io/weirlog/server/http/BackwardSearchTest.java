@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.util.Timestamps;
+import io.grpc.BindableService;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -16,6 +17,7 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.FetchRequest;
 import io.weirlog.v1.FetchResponse;
 import io.weirlog.v1.Isolation;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,15 +91,8 @@ class BackwardSearchTest {
             logs.add(log);
             starts.put(partition, START);
         }
-        var name = InProcessServerBuilder.generateName();
-        var server = InProcessServerBuilder.forName(name)
-                .directExecutor()
-                .addService(new Leaders())
-                .build()
-                .start();
-        var channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-        try {
-            var found = allPages(scope(_ -> ConsumerServiceGrpc.newBlockingStub(channel)));
+        serve(new Leaders(), scope -> {
+            var found = allPages(scope);
             for (int partition : starts.keySet()) {
                 assertEquals(
                         List.of(),
@@ -104,6 +100,61 @@ class BackwardSearchTest {
                                 .filter(offset -> !found.contains(partition + ":" + offset))
                                 .toList());
             }
+        });
+    }
+
+    /// Each partition has one batch of a megabyte, and a read of it uses up the response.
+    private static final class LargeBatches extends ConsumerServiceGrpc.ConsumerServiceImplBase {
+        private static final int RECORDS = 64;
+        private static final int RECORD_BYTES = 16 << 10;
+
+        private int reads;
+
+        @Override
+        public void fetch(FetchRequest request, StreamObserver<FetchResponse> observer) {
+            reads++;
+            var response = FetchResponse.newBuilder();
+            request.getPartitionsList()
+                    .forEach(wanted -> response.addPartitionsBuilder()
+                            .setPartition(wanted.getPartition())
+                            .setNextOffset(wanted.getOffset()));
+            var first = request.getPartitions(0);
+            long end = Math.min(RECORDS, first.getOffset() + first.getMaxBytes() / RECORD_BYTES);
+            var answer = response.getPartitionsBuilder(0);
+            answer.setHighWatermark(RECORDS).setLastStableOffset(RECORDS).setNextOffset(end);
+            for (long offset = first.getOffset(); offset < end; offset++) {
+                answer.getRecordsBuilder().addRecordsBuilder().setOffset(offset);
+            }
+            observer.onNext(response.build());
+            observer.onCompleted();
+        }
+    }
+
+    @Test
+    void largeBatchesOfManyPartitionsAreNotReadInSmallPages() throws Exception {
+        var leaders = new LargeBatches();
+        for (int partition = 0; partition < 70; partition++) {
+            starts.put(partition, 0L);
+        }
+        serve(leaders, scope -> {
+            var search = new RecordSearch(scope, new Beginnings(starts), Map.of(), new FoundRecords(10_000, false));
+            while (!search.isComplete()) {
+                search.run(Duration.ZERO);
+            }
+        });
+        assertEquals(starts.size() + 1, leaders.reads);
+    }
+
+    private static void serve(BindableService leaders, Consumer<SearchCalls.Scope> test) throws IOException {
+        var name = InProcessServerBuilder.generateName();
+        var server = InProcessServerBuilder.forName(name)
+                .directExecutor()
+                .addService(leaders)
+                .build()
+                .start();
+        var channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+        try {
+            test.accept(scope(_ -> ConsumerServiceGrpc.newBlockingStub(channel)));
         } finally {
             channel.shutdownNow();
             server.shutdownNow();
