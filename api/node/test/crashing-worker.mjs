@@ -5,8 +5,11 @@ import { Client } from 'weirlog';
 
 const [address, queue] = process.argv.slice(2);
 const fast = queue.endsWith('-fast');
-await new Client(address).work(queue, async ({ text }) => {
-  if (text === 'poison') process.kill(process.pid, 'SIGKILL');
+await new Client(address).work(queue, async ({ text, attempt }) => {
+  if (text === 'poison') {
+    console.log(`killed in attempt ${attempt}`);
+    process.kill(process.pid, 'SIGKILL');
+  }
   if (!fast) await setTimeout(20); // The work takes time, so a crash interrupts other jobs.
   console.log(`finished ${text}`);
 }, { concurrency: fast ? 1 : 16 });

@@ -17,6 +17,7 @@ FAST = sys.argv[2].endswith("-fast")
 
 def handle(job: weirlog.Job) -> None:
     if job.record.text == "poison":
+        os.write(1, f"killed in attempt {job.attempt}\n".encode())
         os.kill(os.getpid(), signal.SIGKILL)
     if not FAST:
         time.sleep(0.02)  # The work takes time, so a crash interrupts other jobs.

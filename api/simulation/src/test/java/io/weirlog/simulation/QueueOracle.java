@@ -128,6 +128,13 @@ final class QueueOracle {
         return taken;
     }
 
+    /// Whether a take may have left out a leased job as gone or unreadable, and delivered later ones in its place.
+    boolean maySkipJobs() {
+        var losesRecords = plan.compacted() || plan.deletes() || plan.expires() || plan.retains() || plan.archived();
+        var hasSeveralSources = operator.kickedMax > 0 || operator.grownMillis != QueueInterventions.NEVER;
+        return losesRecords || hasSeveralSources || cluster.plan.unclean() || cluster.plan.rollsBack();
+    }
+
     void mayBeAhead(Delivery delivery) {
         if (delivery.job.getAttempt() < SimQueues.ATTEMPTS_MAX && !delivery.job.getSuspect()) {
             world.count("queue: job may be leased ahead");
@@ -160,9 +167,11 @@ final class QueueOracle {
         var life = next.life;
         var isCounted = next.job.getAttempt() > earlier.job.getAttempt();
         check(!overlap(earlier, next), "Q1: %s has two leases", life);
-        // A confirmed failure in time always counts.
+        // Only an expiry is spared, and it counts no crash either. A confirmed failure in time always counts.
         var isSpared = ahead.contains(earlier)
+                && !earlier.surelyLastsAt(world.nowMillis())
                 && !waits.containsKey(earlier)
+                && !next.job.getSuspect()
                 && next.job.getAttempt() == earlier.job.getAttempt();
         check(
                 !earlier.precedes(next)

@@ -107,7 +107,10 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
         private final boolean isFast = calls.random().nextBoolean();
         private final int prefetch = isFast ? calls.random().nextInt(CREDIT) : 0;
         private int received;
-        private int refills = isFast ? 6 : 0;
+        private final int refills = isFast ? 6 : 0;
+        /// The next take knows at least the credit that was confirmed before the last jobs arrived.
+        private int promptJobs = CREDIT - prefetch;
+
         private final long sinceMillis = cluster.world.nowMillis();
         private final Deque<Delivery> deliveries = new ArrayDeque<>();
         private WorkSettled settled = WorkSettled.getDefaultInstance();
@@ -139,7 +142,7 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
                     .setUpdate(WorkUpdate.newBuilder()
                             .setUpdateId(id)
                             .addSettlements(settlement)
-                            .setCredit(refills-- > 0 ? 1 : 0))
+                            .setCredit(id <= refills ? 1 : 0))
                     .build());
             cluster.clients.awaitNanos(() -> ended || settled.getUpdateId() == id, Long.MAX_VALUE);
             return settled.getUpdateId() == id ? settled.getRefusedCount() == 0 : settle(settlement);
@@ -147,11 +150,16 @@ record SimWorker(ClusterSim cluster, SimQueueCalls calls, QueueOracle oracle, Bo
 
         @Override
         public void onNext(WorkResponse response) {
+            var leasesAhead = isFast && (prefetch > 0 || received > 0);
             for (var delivery : oracle.delivered(response.getJobs().getJobsList(), sinceMillis)) {
                 deliveries.add(delivery);
-                if (isFast && ++received > CREDIT - prefetch) {
+                received++;
+                if (leasesAhead && (received > promptJobs || oracle.maySkipJobs())) {
                     oracle.mayBeAhead(delivery);
                 }
+            }
+            if (response.getJobs().getJobsCount() > 0) {
+                promptJobs = CREDIT - prefetch + (int) Math.min(refills, settled.getUpdateId());
             }
             if (response.hasSettled()) {
                 cluster.world.count("queue: settled in a stream");

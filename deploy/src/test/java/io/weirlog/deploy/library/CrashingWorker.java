@@ -18,6 +18,7 @@ final class CrashingWorker {
             var worker =
                     client.worker((arguments[1].endsWith("-fast") ? options : options.prefetch(16)).build(), job -> {
                         if (job.text().equals("poison")) {
+                            System.out.println("killed in attempt " + job.attempt());
                             Runtime.getRuntime().halt(KILLED);
                         }
                         System.out.println("finished " + job.text());

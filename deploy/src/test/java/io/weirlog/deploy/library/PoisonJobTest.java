@@ -14,6 +14,7 @@ import io.weirlog.deploy.Run;
 import io.weirlog.deploy.Tool;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -85,17 +86,28 @@ class PoisonJobTest {
         queues.put(jobs.stream().map(job -> ProducerRecord.of(queue, job)).toList());
         int crashesMax = queues.status(queue).maxCrashes().orElseThrow();
         var printed = new HashSet<String>();
-        // The first crash does not count if the job was leased ahead.
-        int uncounted = queue.equals("python") || queue.equals("node") ? 0 : 1;
-        for (int crashes = -uncounted; !isFinished(queue); crashes++) {
-            assertTrue(crashes <= crashesMax, "the job has outlived its crash limit");
+        var kills = new ArrayList<String>();
+        for (int runs = 0; !isFinished(queue); runs++) {
+            assertTrue(runs <= crashesMax + 1, "the job has outlived its crash limit");
             try (var worker = Run.shell("exec %s %s %s".formatted(program, node.address, queue), Repository.ROOT)) {
                 await(() -> queues.status(queue) + worker.output(), () -> !worker.isAlive() || isFinished(queue));
                 worker.kill();
                 assertEquals(CrashingWorker.KILLED, worker.exitCode(), worker::output);
                 printed.addAll(worker.lines());
+                worker.lines().stream()
+                        .filter(line -> line.startsWith("killed"))
+                        .forEach(kills::add);
             }
         }
+        // Only a first delivery that was leased ahead does not count, and slow handlers get none.
+        var counted = IntStream.rangeClosed(1, crashesMax)
+                .mapToObj(i -> "killed in attempt " + i)
+                .toList();
+        var mayBeAhead = !queue.equals("python") && !queue.equals("node");
+        if (mayBeAhead && kills.size() > crashesMax) {
+            assertEquals(counted.getFirst(), kills.removeFirst());
+        }
+        assertEquals(counted, kills);
         var figures = queues.describe(queue).figures();
         assertEquals(List.of(JOBS - 1L, 1L, 0L), List.of(figures.done(), figures.dead(), figures.gone()));
         assertEquals(

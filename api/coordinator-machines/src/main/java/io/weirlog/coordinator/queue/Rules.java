@@ -31,6 +31,11 @@ class Rules {
         return source.hasKeyBefore(slot.span());
     }
 
+    /// Q8: a new job waits for an earlier one with its key, also while that one waits for a retry (PIP-379).
+    boolean mustWait(long keyHash, Source source, KeyLines keys) {
+        return keys.blocks(keyHash, source);
+    }
+
     /// Q11: each loaded lease gets a timer (KAFKA-19476), and a retry keeps the rest of its wait.
     long millisAfterLoad(Slot slot, long wallMillis) {
         return switch (slot.state()) {

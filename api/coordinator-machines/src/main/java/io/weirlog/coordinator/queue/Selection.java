@@ -180,7 +180,8 @@ final class Selection {
         // After a topic has gained partitions, the cursor may have to pass jobs that this take cannot get, to reach
         // later ones.
         boolean serves = mayServe(source) && roomIn(source) > 0;
-        if (!serves || queue.pages().keys().blocks(first.keyHash(), source)) {
+        if (!serves
+                || queue.rules().mustWait(first.keyHash(), source, queue.pages().keys())) {
             // Stop after the first run: a kick's end and the order of a grown topic are known only that far.
             long jobsMax = source.ofDeadTopic() || queue.growths().concerns(source)
                     ? Math.min(source.lookahead().firstRun().end().value() - first.start(), passable(source))

@@ -66,6 +66,16 @@ final class QueueSwitches extends Rules {
     }
 
     @Override
+    boolean mustWait(long keyHash, Source source, KeyLines keys) {
+        boolean overtakes = has(QueueBug.RETRY_BREAKS_ORDER)
+                && keyHash != Offer.Run.NO_KEY
+                && keys.lock(keyHash, source)
+                        .filter(open -> open.slot().state() instanceof Slot.Waiting)
+                        .isPresent();
+        return !overtakes && super.mustWait(keyHash, source, keys);
+    }
+
+    @Override
     long millisAfterLoad(Slot slot, long wallMillis) {
         if (has(QueueBug.LEASE_WITHOUT_TIMER) && slot.state() instanceof Slot.Leased) {
             return Integer.MAX_VALUE;
