@@ -1,6 +1,7 @@
 package io.weirlog.client;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /// Decides how long a batch that is not full waits for more records. Only the sender thread uses it.
 ///
@@ -8,11 +9,11 @@ import java.time.Duration;
 ///
 /// | The partition has | The batch leaves |
 /// |---|---|
-/// | nothing in flight | after the linger, or as soon as the producer is quiet or its buffer is full |
+/// | nothing in flight | after the linger, or as soon as it or the producer is quiet, or the buffer is full |
 /// | a batch in flight | after the linger if it is small, and otherwise with the last answer |
 final class Linger {
-    /// A producer is quiet this long after a send. With 1.6 times the linger, no rate of records causes more than a
-    /// quarter more batches than a fixed linger does.
+    /// A partition or a producer is quiet this long after a send. With 1.6 times the linger, no rate of records causes
+    /// more than a quarter more batches than a fixed linger does.
     private static final long QUIET_NANOS = Duration.ofMillis(8).toNanos();
     /// A batch of this size shows a heavy load, for which fewer batches matter more than a few milliseconds.
     private static final int HEAVY_BYTES = 16 * 1024;
@@ -46,13 +47,18 @@ final class Linger {
     /// Returns how much longer an open batch waits; 0 or less if it may leave.
     ///
     /// @param isBehind whether its partition has a batch in flight
-    long remainingNanos(long createdNanos, int bytes, boolean isBehind, long nowNanos) {
+    /// @param partitionSentNanos its partition's last send; empty if only that of the producer counts
+    long remainingNanos(
+            long createdNanos, int bytes, boolean isBehind, OptionalLong partitionSentNanos, long nowNanos) {
         var remainingNanos = createdNanos + options.linger().toNanos() - nowNanos;
         if (options.hasFixedLinger()) {
             return memory.isShort() ? 0 : remainingNanos;
         }
         if (isBehind) {
             return bytes < HEAVY_BYTES ? remainingNanos : createdNanos + HEAVY_NANOS_MAX - nowNanos;
+        }
+        if (partitionSentNanos.isPresent()) {
+            remainingNanos = Math.min(remainingNanos, partitionSentNanos.getAsLong() + QUIET_NANOS - nowNanos);
         }
         return memory.isShort() ? 0 : Math.min(remainingNanos, quietNanos - nowNanos);
     }

@@ -36,7 +36,10 @@ final class PartitionLane {
     private boolean active;
     private boolean ended;
 
+    private volatile boolean isSticky;
+
     // Only the sender thread accesses these fields.
+    private OptionalLong sentNanos = OptionalLong.empty();
     private long retryAtNanos = System.nanoTime();
     private @Nullable ProduceStream stream;
 
@@ -62,6 +65,20 @@ final class PartitionLane {
 
     PartitionRef partition() {
         return partition;
+    }
+
+    /// Notes that records without a partition come here. They move on, and would find each partition quiet.
+    void takesStickyRecords() {
+        isSticky = true;
+    }
+
+    void sent(long nowNanos) {
+        sentNanos = OptionalLong.of(nowNanos);
+    }
+
+    /// Returns the time of the last send, if that shows how busy the lane's records keep the producer.
+    OptionalLong sentNanos() {
+        return isSticky ? OptionalLong.empty() : sentNanos;
     }
 
     /// The result of offering a record.

@@ -86,6 +86,7 @@ final class RecordAccumulator {
             if (isFull || !sticky.hasRoom(bytes, batchBytesMax) || sticky.hasLasted(options.stickyTime())) {
                 lane = lanes.lane(topic.ref(sticky.next(topic, current)));
             }
+            lane.takesStickyRecords();
             var newBatch = isFull ? NewBatch.FULL_SIZE : NewBatch.LIKE_LAST;
             offer = lane.offer(topic, record, bytes, callback, batchBytesMax, unlessEnded(newBatch));
             if (!options.hasFixedLinger()) {

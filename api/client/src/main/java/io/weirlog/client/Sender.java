@@ -282,7 +282,8 @@ final class Sender implements Runnable, ProduceStream.Listener {
         var isBehind = lane.window().anyInFlight();
         return lane.sendableInNanos(open -> hurry
                         ? 0
-                        : linger.remainingNanos(open.createdNanos(), open.estimatedBytes(), isBehind, nowNanos))
+                        : linger.remainingNanos(
+                                open.createdNanos(), open.estimatedBytes(), isBehind, lane.sentNanos(), nowNanos))
                 .orElse(CHECK_NANOS);
     }
 
@@ -320,6 +321,7 @@ final class Sender implements Runnable, ProduceStream.Listener {
         batch.stamp(lane.window().numbers(batch));
         routes.send(lane, batch, route, nowNanos);
         linger.sent(nowNanos);
+        lane.sent(nowNanos);
     }
 
     /// Gives the lane a new producer identity. Returns false if none is available.

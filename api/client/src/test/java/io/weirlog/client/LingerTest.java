@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// When batches leave, in virtual time.
 class LingerTest {
     private static final long MILLI = 1_000_000;
+    private static final OptionalLong STICKY = OptionalLong.empty();
     private static final ProducerOptions FIXED =
             ProducerOptions.builder().linger(Duration.ofMillis(5)).build();
 
@@ -27,9 +29,16 @@ class LingerTest {
     @Test
     void aBatchWaitsForTheLingerOrUntilTheProducerIsQuiet() {
         var linger = justSent(ProducerOptions.defaults());
-        assertEquals(5 * MILLI, linger.remainingNanos(MILLI, 100, false, MILLI));
-        assertEquals(2 * MILLI, linger.remainingNanos(6 * MILLI, 100, false, 6 * MILLI));
-        assertEquals(0, linger.remainingNanos(8 * MILLI, 100, false, 8 * MILLI));
+        assertEquals(5 * MILLI, linger.remainingNanos(MILLI, 100, false, STICKY, MILLI));
+        assertEquals(2 * MILLI, linger.remainingNanos(6 * MILLI, 100, false, STICKY, 6 * MILLI));
+        assertEquals(0, linger.remainingNanos(8 * MILLI, 100, false, STICKY, 8 * MILLI));
+    }
+
+    @Test
+    void aQuietPartitionOfABusyProducerSendsAtOnce() {
+        var linger = justSent(ProducerOptions.defaults());
+        assertEquals(0, linger.remainingNanos(MILLI, 100, false, OptionalLong.of(-7 * MILLI), MILLI));
+        assertEquals(2 * MILLI, linger.remainingNanos(MILLI, 100, false, OptionalLong.of(-5 * MILLI), MILLI));
     }
 
     @Test
@@ -37,23 +46,23 @@ class LingerTest {
         var linger = justSent(ProducerOptions.defaults());
         linger.beginTurn(MILLI, true);
         linger.sent(MILLI);
-        assertEquals(0, linger.remainingNanos(MILLI, 100, false, MILLI));
+        assertEquals(0, linger.remainingNanos(MILLI, 100, false, STICKY, MILLI));
     }
 
     @Test
     void onlyAHeavyBatchWaitsLongerBehindAnother() {
         var linger = justSent(ProducerOptions.defaults());
-        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100, true, 9 * MILLI));
-        assertEquals(45 * MILLI, linger.remainingNanos(0, 100_000, true, 5 * MILLI));
-        assertEquals(0, linger.remainingNanos(0, 100_000, false, 5 * MILLI));
+        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100, true, STICKY, 9 * MILLI));
+        assertEquals(45 * MILLI, linger.remainingNanos(0, 100_000, true, STICKY, 5 * MILLI));
+        assertEquals(0, linger.remainingNanos(0, 100_000, false, STICKY, 5 * MILLI));
     }
 
     @Test
     void aLingerThatTheProgramHasSetAppliesToEveryBatch() {
         var linger = justSent(FIXED);
         linger.beginTurn(9 * MILLI, true);
-        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100, false, 9 * MILLI));
-        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100_000, true, 9 * MILLI));
+        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100, false, STICKY, 9 * MILLI));
+        assertEquals(5 * MILLI, linger.remainingNanos(9 * MILLI, 100_000, true, STICKY, 9 * MILLI));
     }
 
     @ParameterizedTest
@@ -74,6 +83,7 @@ class LingerTest {
         var linger = justSent(options);
         var createdNanos = new long[partitions];
         Arrays.fill(createdNanos, -1);
+        var sentNanos = new long[partitions];
         var batches = 0;
         var arrivalNanos = 0L;
         for (long nowNanos = 0, records = 0; records < 50_000; ) {
@@ -89,12 +99,14 @@ class LingerTest {
                 if (createdNanos[i] < 0) {
                     continue;
                 }
-                var remainingNanos = linger.remainingNanos(createdNanos[i], 100, false, nowNanos);
+                var remainingNanos =
+                        linger.remainingNanos(createdNanos[i], 100, false, OptionalLong.of(sentNanos[i]), nowNanos);
                 if (remainingNanos > 0) {
                     sleepNanos = Math.min(sleepNanos, remainingNanos);
                 } else {
                     linger.sent(nowNanos);
                     createdNanos[i] = -1;
+                    sentNanos[i] = nowNanos;
                     batches++;
                 }
             }
