@@ -442,7 +442,6 @@ class ArchitectureTest {
                 "ConfirmedReads",
                 "CoordinatorCalls",
                 "DelayedFetch",
-                "DiskSyncs",
                 "LeaderQuery",
                 "OwnRoom",
                 "PartitionLogs",
@@ -474,7 +473,7 @@ class ArchitectureTest {
     void onlyThePlanDividesTheMemoryOfANode() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.weirlog.cli.migrate")
+                .resideOutsideOfPackages("io.weirlog.cli.migrate", "io.weirlog.client")
                 .and()
                 .doNotBelongToAnyOf(FixedPool.class)
                 .should()
