@@ -87,7 +87,6 @@ final class SteadyProgram {
             route.call(
                     ProducerServiceGrpc.getAppendMethod(),
                     request.build(),
-                    false,
                     answer -> answer.getResults(0).hasAppended());
             tally.handled(value);
         }
@@ -106,7 +105,7 @@ final class SteadyProgram {
                         .addRecordsBuilder()
                         .setValue(values.getLast());
             }
-            route.call(TransactionServiceGrpc.getWriteMethod(), request.build(), false, _ -> true);
+            route.call(TransactionServiceGrpc.getWriteMethod(), request.build(), _ -> true);
             values.forEach(tally::handled);
         }
     }
@@ -114,12 +113,12 @@ final class SteadyProgram {
     private void work(Tally tally, String queue) {
         var creation = CreateQueueRequest.newBuilder().setQueue(queue).setRequestId(ids.newRequestId());
         creation.addTopicsBuilder().setTopic(PLAIN);
-        route.call(QueueServiceGrpc.getCreateQueueMethod(), creation.build(), false, _ -> true);
+        route.call(QueueServiceGrpc.getCreateQueueMethod(), creation.build(), _ -> true);
         var take = TakeRequest.newBuilder().setQueue(queue).setMaxJobs(100);
         var finished = List.<ByteString>of();
         while (true) {
             take.setRequestId(ids.newRequestId()).setMaxWait(Durations.fromSeconds(finished.isEmpty() ? 5 : 0));
-            var jobs = route.call(QueueServiceGrpc.getTakeMethod(), take.build(), true, _ -> true)
+            var jobs = route.call(QueueServiceGrpc.getTakeMethod(), take.build(), _ -> true)
                     .getJobsList();
             finished.forEach(tally::handled);
             finished = jobs.stream().map(job -> job.getRecord().getValue()).toList();

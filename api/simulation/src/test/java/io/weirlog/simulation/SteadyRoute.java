@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Chooses the broker that relays for a [SteadyProgram], by the rules of the libraries. It watches the verdicts of two
-/// brokers. Calls end when their broker is fenced, and streams also leave one that is demoted or cut off.
+/// brokers. Calls and streams leave a broker that is fenced, demoted or cut off.
 final class SteadyRoute {
     /// The libraries' timeout for a call.
     private static final long CALL_NANOS = 10_000_000_000L;
@@ -90,15 +90,14 @@ final class SteadyRoute {
     }
 
     /// Repeats a call until its answer is a success.
-    ///
-    /// @param waits whether the call is a long poll, which moves as a stream does
-    <Q, R> R call(MethodDescriptor<Q, R> method, Q request, boolean waits, Predicate<R> succeeded) {
+
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Predicate<R> succeeded) {
         while (true) {
             var answers = new ArrayList<R>();
             var broker = relay;
             var call = open(method, request, answers::add);
-            var hasEnded = cluster.clients.awaitNanos(
-                    () -> !call.isOpen() || isFenced(broker) || (waits && relay != broker), CALL_NANOS);
+            var hasEnded =
+                    cluster.clients.awaitNanos(() -> !call.isOpen() || isFenced(broker) || relay != broker, CALL_NANOS);
             if (!answers.isEmpty() && succeeded.test(answers.getFirst())) {
                 return answers.getFirst();
             }
