@@ -119,7 +119,7 @@ final class BugPatches {
             case DAMAGE_FAILS_DIRECTORY ->
                 List.of(formerLog("io.weirlog.log.SegmentAges", "noteDamage", "report", "failAsWrite"));
             case DECODED_UNCHECKED -> List.of(former(CHECKED_BATCHES, "next", "crcIsValid", "isTakenForSound"));
-            case BASE_OFFSET_BELIEVED -> List.of(former(CHECKED_BATCHES, "next", "take", "takeAnyOffset"));
+            case BASE_OFFSET_BELIEVED -> List.of(former(CHECKED_BATCHES, "pass", "take", "takeAnyOffset"));
             case LEADERSHIP_NOT_PROVED -> List.of(former(LEADER_ROLE, "confirm", "add", "confirmAtOnce"));
             case HUNG_LEADER_STAYS -> List.of(new Patch.Returns(LATE_REPLICAS, "isOutpaced", false));
             case HUNG_REPLICA_REJOINS ->
