@@ -191,9 +191,9 @@ class SecuredCallsTest {
 
     @Test
     void eachAppendOfAMessageNeedsItsOwnRight() throws Exception {
-        allow("writer", AclOperation.ACL_OPERATION_WRITE, "orders");
+        allow("grouper", AclOperation.ACL_OPERATION_WRITE, "orders");
         var answers = new StreamProbe<ProduceResponse>();
-        var requests = ProducerServiceGrpc.newStub(node.as("writer")).produce(answers);
+        var requests = ProducerServiceGrpc.newStub(node.as("grouper")).produce(answers);
         requests.onNext(openGroupedProduce("test"));
         requests.onNext(grouped(append(1, "orders"), append(2, "secrets"), append(3, "orders")));
         requests.onCompleted();
