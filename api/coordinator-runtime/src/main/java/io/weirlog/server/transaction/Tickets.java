@@ -12,7 +12,8 @@ import io.weirlog.server.partition.TopicLookup;
 import io.weirlog.server.partition.TopicSettings;
 import io.weirlog.server.relay.Relay;
 import io.weirlog.server.request.ProblemException;
-import io.weirlog.v1.AppendOutcome;
+import io.weirlog.v1.AppendRequest;
+import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.v1.ProducerSequence;
 import io.weirlog.v1.RecordList;
@@ -32,7 +33,8 @@ import java.util.stream.IntStream;
 ///
 /// The request and its ticket alone decide between that append and a transaction, and choose the partition. So a
 /// repetition finds its first attempt at any broker. **Later versions must decide in the same way.** A broker whose
-/// metadata speak against that choice refuses the ticket, but only if no earlier attempt can have stored the records.
+/// metadata speak against that choice refuses the ticket, but only once the partition's leader has denied that it has
+/// the records: a proxy may repeat a call without saying so.
 public final class Tickets {
     /// The most that a record grows when it is encoded into a batch.
     private static final long RECORD_OVERHEAD_BYTES = 32;
@@ -100,27 +102,60 @@ public final class Tickets {
 
     private CompletableFuture<WriteResponse> append(
             Request request, WriteTicket ticket, WritePlan.Part part, TopicImage topic) {
-        if (!request.inDoubt() && (ticket.getPartitions() != topic.partitions().size() || !writes.admits(part.id()))) {
-            return CompletableFuture.completedFuture(REFUSED);
-        }
-        // Each ticket has an epoch of its own, so each batch has the sequence 0, whichever partitions had the others.
-        var producer =
-                ProducerSequence.newBuilder().setClientId(ticket.getProducer()).setProducerEpoch(ticket.getEpoch());
-        return logs.append(part.append(request.timeoutMillis())
-                        .setProducer(producer)
-                        .build())
-                .thenApply(part::written)
+        boolean isCurrent = topic.id().equals(part.id().topicId())
+                && ticket.getPartitions() == topic.partitions().size()
+                && ticket.getBytesMax() <= bytesMax(topic);
+        var isNeeded = request.inDoubt() || isCurrent
+                ? CompletableFuture.completedFuture(true)
+                : isStored(request, ticket, part);
+        return isNeeded.thenCompose(yes -> yes
+                        ? logs.append(numbered(request, part, ticket.getProducer(), ticket.getEpoch())
+                                        .build())
+                                .thenApply(part::written)
+                        : CompletableFuture.completedFuture(REFUSED))
                 .exceptionallyCompose(failure -> failed(request, Relay.problem(topics.self(), failure)));
     }
 
-    /// A full quota or a closed topic refuses an append before the partition looks for its first attempt.
+    /// Each ticket has an epoch of its own, so each batch has the sequence 0, whichever partitions had the others.
+    private static AppendRequest.Builder numbered(Request request, WritePlan.Part part, String producer, int epoch) {
+        return part.append(request.timeoutMillis())
+                .setProducer(ProducerSequence.newBuilder().setClientId(producer).setProducerEpoch(epoch));
+    }
+
+    /// Asks the leader with an append that cannot succeed. Its epoch is fenced if the ticket's batch is there. It has
+    /// only one record, because the topic's limit may have fallen.
+    private CompletableFuture<Boolean> isStored(Request request, WriteTicket ticket, WritePlan.Part part) {
+        var probe = numbered(request, part, ticket.getProducer(), ticket.getEpoch() - 1)
+                .setRecords(RecordList.newBuilder().addRecords(part.records().getRecords(0)))
+                .setExpectedBaseOffset(Long.MAX_VALUE);
+        return logs.append(probe.build()).thenApply(_ -> true).exceptionallyCompose(failure -> {
+            var problem = Relay.problem(topics.self(), failure);
+            return switch (problem.getReason()) {
+                case ERROR_REASON_PRODUCER_FENCED -> CompletableFuture.completedFuture(true);
+                case ERROR_REASON_UNEXPECTED_OFFSET, ERROR_REASON_TOPIC_ID_MISMATCH ->
+                    CompletableFuture.completedFuture(false);
+                default -> ProblemException.failed(problem);
+            };
+        });
+    }
+
     private static CompletableFuture<WriteResponse> failed(Request request, Problem problem) {
-        return !request.inDoubt()
-                        && Problems.outcome(problem).equals(Optional.of(AppendOutcome.APPEND_OUTCOME_NOT_APPENDED))
+        if (request.inDoubt()) {
+            // A full disk or a closed topic refuses an append before the partition looks for its first attempt.
+            return ProblemException.failed(problem.toBuilder()
+                    .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
+                    .build());
+        }
+        // Another request has used the ticket, as when two processes resume from one memory snapshot.
+        return problem.getReason() == ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE
+                        || problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
                 ? CompletableFuture.completedFuture(REFUSED)
-                : ProblemException.failed(problem.toBuilder()
-                        .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
-                        .build());
+                : ProblemException.failed(problem);
+    }
+
+    /// The rest of the topic's limit is for the batch's header, and for compression that makes records larger.
+    private int bytesMax(TopicImage topic) {
+        return settings.of(topic).logConfig().batchLimits().batchBytesMax() / 4 * 3;
     }
 
     private ByteString next(TopicImage topic, Optional<WriteTicket> used) {
@@ -133,6 +168,7 @@ public final class Tickets {
                 .map(ticket -> ticket.toBuilder().setEpoch(ticket.getEpoch() + 1))
                 .orElseGet(() -> WriteTicket.newBuilder()
                         .setProducer(UUID.randomUUID().toString())
+                        .setEpoch(1) // A probe needs the epoch before.
                         .setKeylessPartition(ThreadLocalRandom.current().nextInt(count)));
         int keyless = IntStream.rangeClosed(1, count)
                 .map(step -> Math.floorMod(next.getKeylessPartition() + step, count))
@@ -143,8 +179,7 @@ public final class Tickets {
                 .setTopicId(Uuids.bytes(topic.id()))
                 .setPartitions(count)
                 .setKeylessPartition(keyless)
-                // The rest is for the batch's header, and for compression that makes records larger.
-                .setBytesMax(settings.of(topic).logConfig().batchLimits().batchBytesMax() / 4 * 3)
+                .setBytesMax(bytesMax(topic))
                 .build()
                 .toByteString();
     }

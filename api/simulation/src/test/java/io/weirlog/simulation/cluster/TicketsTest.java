@@ -34,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Puts and Writes that a ticket turns into one append.
 @VirtualTime
@@ -94,8 +96,10 @@ class TicketsTest {
         }
     }
 
-    @Test
-    void aRepetitionFindsItsFirstAttemptUnderANewLeaderAndWithMorePartitions() {
+    /// A proxy's repetition is not marked as in doubt.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepetitionFindsItsFirstAttemptUnderANewLeaderAndWithMorePartitions(boolean inDoubt) {
         var cluster = VirtualCluster.ofThree(TOPIC, 1);
         var ticket = write(cluster.node(1), request("first", ByteString.EMPTY)).getTicket();
         var request = request("once", ticket);
@@ -109,12 +113,54 @@ class TicketsTest {
         grow(other);
         cluster.runFor(Duration.ofSeconds(1));
 
-        var again = write(other, request.setInDoubt(true));
+        var again = write(other, request.setInDoubt(inDoubt));
         assertTrue(again.getRepeated());
         assertEquals(first.getRecordsList(), again.getRecordsList());
         write(other, request("next", again.getTicket()));
         assertEquals(List.of("first", "once"), other.committedValues(TOPIC, 0));
         assertEquals(List.of("next"), other.committedValues(TOPIC, 1));
+    }
+
+    @Test
+    void aRepetitionKeepsItsTicketWhileThePartitionTakesNoRecords() {
+        var cluster = VirtualCluster.ofThree(TOPIC, 1);
+        int leader =
+                cluster.node(1).describe(TOPIC).getPartitions(0).getLeader().getBrokerId();
+        var node = cluster.node(leader);
+        node.client().admin().alterTopic(TOPIC, Map.of("min.insync.replicas", "3"), Set.of());
+        var request =
+                request("once", write(node, request("first", ByteString.EMPTY)).getTicket());
+        write(node, request);
+        cluster.kill(leader % 3 + 1);
+        cluster.runFor(Duration.ofSeconds(20));
+
+        assertTrue(write(node, request).getRepeated());
+
+        assertEquals(List.of("first", "once"), node.committedValues(TOPIC, 0));
+    }
+
+    @Test
+    void aTicketThatAnotherRequestHasUsedIsRefused() {
+        var node = ofOne(Map.of(), 1).node(1);
+        var shared = write(node, request("first", ByteString.EMPTY)).getTicket();
+        var next = write(node, request("one", shared)).getTicket();
+
+        assertTrue(write(node, request("other", shared)).getTicketRefused());
+        write(node, request("two", next));
+        assertTrue(write(node, request("other", shared)).getTicketRefused());
+
+        assertEquals(List.of("first", "one", "two"), node.committedValues(TOPIC, 0));
+    }
+
+    @Test
+    void aPutFollowsALoweredLimit() {
+        var node = ofOne(Map.of(), 1).node(1);
+        put(node.client(), "first");
+        node.client().admin().alterTopic(TOPIC, Map.of("max.message.bytes", "2000"), Set.of());
+
+        node.client().queues().put(Collections.nCopies(9, ProducerRecord.of(TOPIC, KEY, "x".repeat(500))));
+
+        assertEquals(10, node.committedValues(TOPIC, 0).size());
     }
 
     @Test
