@@ -77,15 +77,21 @@ export function encodeBody(record: CheckedRecord): Buffer {
 }
 
 /** Encodes records as they are added, into the buffer that is later sent. */
-export class Batch<E extends Entry> {
-  readonly entries: E[] = [];
-  readonly #bodyStarts: number[] = [];
+export class Batch {
+  /** The size of the records' bodies. */
+  bodyBytes = 0;
+  /** The timestamp of each record, and the start and the size of its body. */
+  readonly #entries: number[] = [];
   #buffer: Buffer;
   #end = RECORDS_AT;
   #maxTimestamp = 0;
 
   constructor(private readonly pool: BufferPool, expectedBytes: number) {
     this.#buffer = pool.take(RECORDS_AT + expectedBytes);
+  }
+
+  get count(): number {
+    return this.#entries.length / 3;
   }
 
   /** The size of the records. */
@@ -98,35 +104,33 @@ export class Batch<E extends Entry> {
     return this.bytes + PREFIX_BYTES_MAX + bodyBytes <= bytesMax - Math.min(RECORDS_AT, bytesMax / 32);
   }
 
-  add(entry: E, body: Body): void {
-    const { timestamp, bodyBytes } = entry;
+  add({ timestamp, bodyBytes }: Entry, body: Body): void {
     const buffer = this.#withRoom(PREFIX_BYTES_MAX + bodyBytes);
-    const index = this.entries.length;
-    const delta = index === 0 ? 0 : timestamp - this.entries[0].timestamp;
+    const index = this.count;
+    const delta = index === 0 ? 0 : timestamp - this.#entries[0];
     let at = putVarint(buffer, this.#end, 1 + varintBytes(delta) + varintBytes(index) + bodyBytes);
     buffer[at++] = 0;
     at = putVarint(buffer, at, delta);
     at = putVarint(buffer, at, index);
     putBody(buffer, at, body);
-    this.entries.push(entry);
-    this.#bodyStarts.push(at);
+    this.#entries.push(timestamp, at, bodyBytes);
+    this.bodyBytes += bodyBytes;
     this.#end = at + bodyBytes;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, timestamp);
   }
 
   /** Copies two or more records into two batches. */
-  halves(): Batch<E>[] {
-    const halves = [new Batch<E>(this.pool, 0), new Batch<E>(this.pool, 0)];
-    this.entries.forEach((entry, index) => {
-      const at = this.#bodyStarts[index];
-      halves[index < this.entries.length >> 1 ? 0 : 1].add(entry, this.#buffer.subarray(at, at + entry.bodyBytes));
-    });
+  halves(): Batch[] {
+    const halves = [new Batch(this.pool, 0), new Batch(this.pool, 0)];
+    for (let index = 0; index < this.count; index++) {
+      const [timestamp, at, bodyBytes] = this.#entries.slice(3 * index, 3 * index + 3);
+      halves[index < this.count >> 1 ? 0 : 1].add({ timestamp, bodyBytes }, this.#buffer.subarray(at, at + bodyBytes));
+    }
     return halves;
   }
 
   /** Returns the encoded batch, which is valid until the next `seal` or `recycle`. Compression runs off the event loop. */
   async seal(producer: InitProducerResponse, sequence: number, compress: boolean): Promise<Buffer> {
-    const { entries } = this;
     let batch = afterHeadroom(this.#buffer, this.#end).fill(0, 0, HEADER_BYTES);
     if (compress) {
       batch = Buffer.concat([batch.subarray(0, HEADER_BYTES), await promisify(gzip)(batch.subarray(HEADER_BYTES))]);
@@ -135,13 +139,13 @@ export class Batch<E extends Entry> {
     batch.writeInt32BE(batch.length - AT.leaderEpoch, AT.length);
     batch.writeInt32BE(-1, AT.leaderEpoch);
     batch.writeInt8(2, AT.magic);
-    batch.writeInt32BE(entries.length - 1, AT.lastOffsetDelta);
-    batch.writeBigInt64BE(BigInt(entries[0].timestamp), AT.baseTimestamp);
+    batch.writeInt32BE(this.count - 1, AT.lastOffsetDelta);
+    batch.writeBigInt64BE(BigInt(this.#entries[0]), AT.baseTimestamp);
     batch.writeBigInt64BE(BigInt(this.#maxTimestamp), AT.maxTimestamp);
     batch.writeBigInt64BE(BigInt(producer.producerId), AT.producerId);
     batch.writeInt16BE(producer.producerEpoch, AT.producerEpoch);
     batch.writeInt32BE(sequence, AT.baseSequence);
-    batch.writeInt32BE(entries.length, AT.count);
+    batch.writeInt32BE(this.count, AT.count);
     batch.writeUInt32BE(crc32c(batch.subarray(AT.attributes)), AT.crc);
     return batch;
   }

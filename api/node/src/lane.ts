@@ -5,6 +5,7 @@ import type { Cluster } from './cluster';
 import type { InitProducerResponse } from './contract';
 import { amended, asFailure, failure, type Reason, type WeirlogError } from './errors';
 import { append } from './partitions';
+import { type Acknowledgement, Results } from './results';
 import { isNotPrimary } from './site-follower';
 import { Condition } from './waiting';
 
@@ -15,15 +16,25 @@ const OF_SIZE = new Set<Reason>(['BATCH_TOO_LARGE', 'RECORD_TOO_LARGE']);
 const OF_ONE_RECORD = new Set<Reason>([...OF_SIZE, 'INVALID_RECORD', 'INVALID_TIMESTAMP']);
 const OF_SEQUENCE = new Set<Reason>(['OUT_OF_ORDER_SEQUENCE', 'UNKNOWN_PRODUCER']);
 
-/** A record that is neither acknowledged nor failed. */
+/** Counts the unsettled records between two flushes. */
+export interface Generation {
+  open: number;
+}
+
+/** A record on its way into a batch. */
 export interface Pending extends Entry {
   partition?: number;
   keyHash?: number;
   deadline: number;
-  resolve: (place: { topic: string; partition: number; offset: number }) => void;
-  reject: (error: WeirlogError) => void;
-  /** Counts the unsettled records between two flushes. */
-  generation: { open: number };
+  generation: Generation;
+}
+
+/** A batch in its lane. It has the generation of its first record, and the deadline of its last. */
+interface Queued {
+  batch: Batch;
+  results: Results;
+  deadline: number;
+  generation: Generation;
 }
 
 /** The parts of a producer that all its lanes share. */
@@ -35,7 +46,7 @@ export interface Sending {
   compress: boolean;
   lingerMs(): number;
   /** Frees the memory of settled records. */
-  release(records: Pending[]): void;
+  release(count: number, bodyBytes: number, generation: Generation): void;
 }
 
 /** The ids that the lanes of a topic share in one site. */
@@ -56,10 +67,10 @@ export interface Target {
   invalidate(): void;
 }
 
-export function fail(sending: Sending, records: Pending[], error: WeirlogError): void {
-  sending.cluster.counters.failures += records.length;
-  for (const record of records) record.reject(error);
-  sending.release(records);
+export function fail(sending: Sending, record: Pending, error: WeirlogError): Promise<never> {
+  sending.cluster.counters.failures++;
+  sending.release(1, record.bodyBytes, record.generation);
+  return Promise.reject(error);
 }
 
 /**
@@ -75,10 +86,10 @@ export function fail(sending: Sending, records: Pending[], error: WeirlogError):
 export class Lane {
   leader?: string;
   busy = false;
-  readonly #queue: Batch<Pending>[] = [];
+  readonly #queue: Queued[] = [];
   readonly #due = new Condition();
   /** The last batch of the queue, and the latest deadline that it takes. */
-  #filling?: Batch<Pending>;
+  #filling?: Queued;
   #joinsUntil = 0;
   #batchBytes: number;
   #site?: number;
@@ -92,17 +103,22 @@ export class Lane {
 
   /** Returns whether the record would join a batch that has begun. */
   joins(record: Pending): boolean {
-    return record.deadline <= this.#joinsUntil && this.#filling?.fits(record, this.#batchBytes) === true;
+    return record.deadline <= this.#joinsUntil && this.#filling?.batch.fits(record, this.#batchBytes) === true;
   }
 
-  add(record: Pending, body: Body): void {
-    if (this.joins(record)) return this.#filling!.add(record, body);
-    const batch = new Batch<Pending>(this.sending.pool, this.#filling?.bytes ?? 0);
-    batch.add(record, body);
-    this.#queue.push((this.#filling = batch));
-    this.#joinsUntil = record.deadline + BATCH_SPAN_MS + this.sending.lingerMs();
-    if (this.busy) this.hurry();
-    else void this.#run();
+  add(record: Pending, body: Body): Promise<Acknowledgement> {
+    if (this.joins(record)) this.#filling!.batch.add(record, body);
+    else this.#begin(record, body);
+    const queued = this.#filling!;
+    queued.deadline = record.deadline;
+    record.generation.open--;
+    queued.generation.open++;
+    return queued.results.add();
+  }
+
+  /** Lets later records begin a new batch. */
+  endBatch(): void {
+    this.#joinsUntil = 0;
   }
 
   /** Ends the current linger. */
@@ -110,10 +126,21 @@ export class Lane {
     this.#due.notify();
   }
 
+  #begin(record: Pending, body: Body): void {
+    const { generation, deadline } = record;
+    const batch = new Batch(this.sending.pool, this.#filling?.batch.bytes ?? 0);
+    batch.add(record, body);
+    this.#filling = { batch, results: new Results(), generation, deadline };
+    this.#queue.push(this.#filling);
+    this.#joinsUntil = deadline + BATCH_SPAN_MS + this.sending.lingerMs();
+    if (this.busy) this.hurry();
+    else void this.#run();
+  }
+
   async #run(): Promise<void> {
     this.busy = true;
     while (this.#queue.length > 0) {
-      const isFull = this.#queue.length > 1 || this.#queue[0].bytes >= this.#batchBytes;
+      const isFull = this.#queue.length > 1 || this.#queue[0].batch.bytes >= this.#batchBytes;
       const lingerMs = isFull ? 0 : this.sending.lingerMs();
       await (lingerMs > 0 ? this.#due.wait(lingerMs) : nextTurn());
       if (this.#queue.length === 1) this.#filling = undefined;
@@ -122,46 +149,50 @@ export class Lane {
     this.busy = false;
   }
 
-  async #deliver(batch: Batch<Pending>): Promise<void> {
+  async #deliver(queued: Queued): Promise<void> {
+    const { counters, sites } = this.sending.cluster;
     const { topic, partition } = this.target;
-    const records = batch.entries;
-    if (batch.bytes > this.#batchBytes && records.length > 1) return this.#split(batch);
+    const { batch, results } = queued;
+    if (batch.bytes > this.#batchBytes && batch.count > 1) return this.#split(queued);
     try {
-      const offset = await this.#append(batch);
+      const offset = await this.#append(batch, queued.deadline);
       batch.recycle();
-      this.sending.cluster.counters.recordsSent += records.length;
-      records.forEach((record, index) => record.resolve({ topic, partition, offset: offset + index }));
-      this.sending.release(records);
+      counters.recordsSent += batch.count;
+      results.settle((index) => ({ topic, partition, offset: offset + index }));
     } catch (thrown) {
       const error = asFailure(thrown);
       const certain = error.outcome === 'NOT_APPENDED';
       this.#spent ||= !certain || OF_SEQUENCE.has(error.reason);
-      if (certain && isNotPrimary(error) && this.#site !== this.sending.cluster.sites.site) return this.#deliver(batch);
-      if (certain && OF_SEQUENCE.has(error.reason) && this.#sequence > 0) return this.#deliver(batch);
-      if (certain && OF_ONE_RECORD.has(error.reason) && records.length > 1) {
+      if (certain && isNotPrimary(error) && this.#site !== sites.site) return this.#deliver(queued);
+      if (certain && OF_SEQUENCE.has(error.reason) && this.#sequence > 0) return this.#deliver(queued);
+      if (certain && OF_ONE_RECORD.has(error.reason) && batch.count > 1) {
         // A little more than half lets both halves through.
         if (OF_SIZE.has(error.reason)) this.#batchBytes = Math.min(this.#batchBytes, 0.6 * batch.bytes);
-        return this.#split(batch);
+        return this.#split(queued);
       }
       if (error.reason === 'TOPIC_ID_MISMATCH' || error.reason === 'UNKNOWN_TOPIC') this.target.invalidate();
-      fail(this.sending, records, error);
+      counters.failures += batch.count;
+      results.settle(() => {
+        throw error;
+      });
     }
+    this.sending.release(batch.count, batch.bodyBytes, queued.generation);
   }
 
   /** Halves a rejected batch until the bad record fails alone. */
-  async #split(batch: Batch<Pending>): Promise<void> {
-    for (const half of batch.halves()) await this.#deliver(half);
+  async #split(whole: Queued): Promise<void> {
+    const halves = whole.batch.halves().map((batch) => ({ ...whole, batch, results: new Results() }));
+    whole.results.settle((index) => halves[index < halves[0].batch.count ? 0 : 1].results.add());
+    for (const half of halves) await this.#deliver(half);
   }
 
-  async #append(unsealed: Batch<Pending>): Promise<number> {
-    const records = unsealed.entries;
+  async #append(unsealed: Batch, deadline: number): Promise<number> {
     const { cluster, signal, compress } = this.sending;
     const { topic, partition } = this.target;
     const ids = this.target.ids();
     const { site, topicId } = ids;
     if (site !== this.#site) this.#identity = undefined;
     this.#site = site;
-    const { deadline } = records[records.length - 1];
     signal.throwIfAborted();
     if (performance.now() >= deadline) {
       throw failure('TIMED_OUT', `the record waited for ${topic}-${partition} until deliveryTimeoutMs: check its leader`);
@@ -177,7 +208,7 @@ export class Lane {
     const { offset, leader } = await append(cluster,
       (broker, timeout, limits) => broker.append({ topic, topicId, partition, batch, timeout }, limits, deadline),
       { deadline, signal, site, prefer: this.leader });
-    this.#sequence = (this.#sequence + records.length) % 2 ** 31;
+    this.#sequence = (this.#sequence + unsealed.count) % 2 ** 31;
     this.leader = leader;
     // A leader remembers the offsets of a producer's last five batches, and this is the last one.
     return offset!;

@@ -1,12 +1,14 @@
 import { performance } from 'node:perf_hooks';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { bodyBytes } from './batch';
 import { BufferPool } from './buffer-pool';
 import type { Cluster } from './cluster';
 import { closed, failure } from './errors';
 import { keyHash } from './hashes';
-import type { Pending, Sending } from './lane';
+import type { Generation, Pending, Sending } from './lane';
 import { demand, long, noOthers, whole } from './options';
-import { type CheckedRecord, checkRecord, type NewRecord, type TopicPartition } from './records';
+import { type CheckedRecord, checkRecord, type NewRecord } from './records';
+import type { Acknowledgement } from './results';
 import { TopicWriter } from './topic-writer';
 import type { EndSpan } from './tracing';
 import { Condition, lifetime } from './waiting';
@@ -27,25 +29,16 @@ export interface ProducerOptions {
   deliveryTimeoutMs?: number;
 }
 
-export interface Acknowledgement extends TopicPartition {
-  readonly offset: number;
-}
-
-type Result = Pick<Pending, 'resolve' | 'reject'>;
-
-/** Ends the span without a handler on the promise, which would hide a rejection that the program does not handle. */
-function ending(end: EndSpan, { resolve, reject }: Result): Result {
-  // A span processor's exception must not break the lane.
-  return {
-    resolve(place) {
-      queueMicrotask(() => end(undefined, place));
-      resolve(place);
-    },
-    reject(error) {
-      queueMicrotask(() => end(error));
-      reject(error);
-    },
-  };
+/** Ends the span, and returns a promise without a handler, so that a rejection that the program ignores still shows. */
+function ending(end: EndSpan, result: Promise<Acknowledgement>): Promise<Acknowledgement> {
+  // A span processor's exception must not change the result.
+  return result.then((place) => {
+    queueMicrotask(() => end(undefined, place));
+    return place;
+  }, (error: unknown) => {
+    queueMicrotask(() => end(error));
+    throw error;
+  });
 }
 
 /** Writes records in batches. Each is stored once, and each partition gets them in the order of the `send` calls. */
@@ -83,7 +76,7 @@ export class Producer {
       batchBytes: whole('batchBytes', batchBytes, 1),
       compress: compression === 'gzip',
       lingerMs: () => (this.#flushes > 0 ? 0 : lingerMs),
-      release: (records) => this.#release(records),
+      release: (...records) => this.#release(...records),
     };
   }
 
@@ -92,21 +85,20 @@ export class Producer {
    * result must await {@link ready}: a full buffer rejects the record with a `BufferFullError`.
    */
   send(topic: string, record: NewRecord & { partition?: number }): Promise<Acknowledgement> {
-    return new Promise((resolve, reject) => {
-      const { counters, tracing } = this.#sending.cluster;
-      let end: EndSpan | undefined;
-      try {
-        if (this.#closing) throw closed('producer');
-        demand(typeof topic === 'string', 'send takes the name of a topic, and a record');
-        const checked = checkRecord(record);
-        end = tracing?.send(topic, [checked]);
-        this.#add(topic, checked, record.partition, end ? ending(end, { resolve, reject }) : { resolve, reject });
-      } catch (error) {
-        counters.failures++;
-        end?.(error);
-        throw error;
-      }
-    });
+    const { counters, tracing } = this.#sending.cluster;
+    let end: EndSpan | undefined;
+    let result: Promise<Acknowledgement>;
+    try {
+      if (this.#closing) throw closed('producer');
+      demand(typeof topic === 'string', 'send takes the name of a topic, and a record');
+      const checked = checkRecord(record);
+      end = tracing?.send(topic, [checked]);
+      result = this.#add(topic, checked, record.partition);
+    } catch (error) {
+      counters.failures++;
+      result = Promise.reject(error as Error);
+    }
+    return end ? ending(end, result) : result;
   }
 
   /** Waits until at least half of the buffer is free, and any record rejected for lack of space would fit. */
@@ -117,8 +109,9 @@ export class Producer {
   }
 
   /** Waits until all records sent so far are acknowledged or have failed. Only `send` reports failures. */
-  flush(): Promise<void> {
-    return (this.#flushed = this.#flush(this.#flushed));
+  async flush(): Promise<void> {
+    await (this.#flushed = this.#flush(this.#flushed));
+    await nextTurn(); // The program's handlers of the results come first.
   }
 
   /** Flushes for at most `timeoutMs` (default: the client's). Records left then fail with a `ClosedError`. */
@@ -134,7 +127,7 @@ export class Producer {
     return this.close();
   }
 
-  #add(topic: string, record: CheckedRecord, partition: number | undefined, { resolve, reject }: Result): void {
+  #add(topic: string, record: CheckedRecord, partition: number | undefined): Promise<Acknowledgement> {
     const now = performance.now();
     const pending: Pending = {
       bodyBytes: bodyBytes(record),
@@ -143,14 +136,13 @@ export class Producer {
       keyHash: record.key && keyHash(record.key),
       deadline: now + this.#deliveryTimeoutMs,
       generation: this.#generation,
-      resolve,
-      reject,
     };
     this.#reserve(pending);
     try {
-      this.#writer(topic).add(pending, record, now);
+      return this.#writer(topic).add(pending, record, now);
     } catch (error) {
-      this.#release([pending]); // The copy has failed, for example from a buffer that was transferred to a thread.
+      // The copy has failed, for example from a buffer that was transferred to a thread.
+      this.#release(1, pending.bodyBytes, pending.generation);
       throw error;
     }
   }
@@ -199,15 +191,12 @@ export class Producer {
     generation.open++;
   }
 
-  #release(records: Pending[]): void {
-    let bytes = 0;
-    for (const { bodyBytes, generation } of records) {
-      bytes += bodyBytes + RECORD_OVERHEAD_BYTES;
-      generation.open--;
-    }
+  #release(count: number, bodyBytes: number, generation: Generation): void {
+    const bytes = bodyBytes + count * RECORD_OVERHEAD_BYTES;
+    generation.open -= count;
     this.#usedBytes -= bytes;
     this.#sending.cluster.counters.bufferedBytes -= bytes;
-    this.#unsettled -= records.length;
+    this.#unsettled -= count;
     this.#released.notify();
   }
 }

@@ -5,6 +5,7 @@ import { amended, asFailure, failure } from './errors';
 import { fail, type Ids, Lane, type Pending, type Sending } from './lane';
 import { isTransient } from './problems';
 import type { CheckedRecord } from './records';
+import type { Acknowledgement } from './results';
 import { within } from './waiting';
 
 /** Records share the failure of a request if their deadlines are at most this much later. */
@@ -49,7 +50,7 @@ export class TopicWriter {
   #refreshAt = 0;
   #refreshing = false;
   /** Records that wait for the topic's metadata, or behind such a record. */
-  #waiting: { record: Pending; body: Buffer }[] = [];
+  #waiting: { record: Pending; body: Buffer; follow: (result: Promise<Acknowledgement>) => void }[] = [];
   #sticky = randomInt(2 ** 30);
 
   constructor(private readonly sending: Sending, private readonly topic: string) {}
@@ -59,16 +60,20 @@ export class TopicWriter {
     return !this.#refreshing && performance.now() > this.#refreshAt && !this.#lanes.some((lane) => lane.busy);
   }
 
-  add(record: Pending, body: CheckedRecord, now: number): void {
+  add(record: Pending, body: CheckedRecord, now: number): Promise<Acknowledgement> {
     this.#valid &&= this.#clusterGeneration === this.sending.cluster.generation;
     const waits = !this.#valid || this.#waiting.length > 0 || (record.partition ?? 0) >= this.#lanes.length;
-    if (waits) this.#waiting.push({ record, body: encodeBody(body) });
-    else this.#route(record, body);
+    const result = waits ? this.#wait(record, encodeBody(body)) : this.#route(record, body);
     if ((waits || now > this.#refreshAt) && !this.#refreshing) void this.#refresh(record.deadline);
+    return result;
   }
 
   hurry(): void {
     for (const lane of this.#lanes) lane.hurry();
+  }
+
+  #wait(record: Pending, body: Buffer): Promise<Acknowledgement> {
+    return new Promise((follow) => this.#waiting.push({ record, body, follow }));
   }
 
   async #refresh(deadline: number): Promise<void> {
@@ -76,13 +81,16 @@ export class TopicWriter {
     this.#refreshing = true;
     try {
       this.#learn(await cluster.leaders(this.topic, { deadline, signal }));
-      for (const { record, body } of this.#waiting.splice(0)) this.#route(record, body);
+      const waited = this.#waiting.splice(0);
+      for (const { record, body, follow } of waited) follow(this.#route(record, body));
+      // Their promises take longer to settle, so those of later records in the same batch would overtake them.
+      if (waited.length > 0) for (const lane of this.#lanes) lane.endBatch();
     } catch (thrown) {
       const error = amended(thrown, { outcome: 'NOT_APPENDED' });
       const goesOn = isTransient(error) && !cluster.interrupted;
       const until = goesOn ? Math.max(deadline, performance.now()) + DEADLINE_SPAN_MS : Infinity;
       const expired = this.#waiting.findLastIndex(({ record }) => record.deadline <= until) + 1;
-      fail(this.sending, this.#waiting.splice(0, expired).map(({ record }) => record), error);
+      for (const { record, follow } of this.#waiting.splice(0, expired)) follow(fail(this.sending, record, error));
     }
     this.#refreshing = false;
     if (this.#waiting.length > 0) void this.#refresh(this.#waiting[0].record.deadline);
@@ -106,12 +114,12 @@ export class TopicWriter {
     this.#refreshAt = performance.now() + this.sending.cluster.metadataMaxAgeMs;
   }
 
-  #route(record: Pending, body: Body): void {
+  #route(record: Pending, body: Body): Promise<Acknowledgement> {
     const count = this.#lanes.length;
     const partition = record.partition ?? (record.keyHash === undefined ? this.#stick(record) : record.keyHash % count);
     if (partition < count) return this.#lanes[partition].add(record, body);
     const message = `topic ${this.topic} has the partitions 0 to ${count - 1}, not ${partition}`;
-    fail(this.sending, [record], failure('UNKNOWN_PARTITION', message));
+    return fail(this.sending, record, failure('UNKNOWN_PARTITION', message));
   }
 
   /** Records without a key fill one batch, and then move on to the next partition that has a leader. */

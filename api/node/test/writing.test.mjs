@@ -101,3 +101,15 @@ brokerTest('topics are listed, described and altered', SMALL, async ({ client, t
   assert.deepEqual([partitions.length, configs['retention.ms'], configs['max.message.bytes']], [1, '60000', '1048588']);
   assert.ok((await client.topics.list()).includes(topic));
 });
+
+brokerTest('results keep their order, and their handlers run before a flush ends', {}, async ({ client, topic }) => {
+  const producer = client.producer({ lingerMs: 30_000 });
+  const offsets = [];
+  const send = () => producer.send(topic, { value: '', partition: 0 }).then(({ offset }) => offset).then((at) => offsets.push(at));
+  send(); // It waits for the topic's metadata, unlike those after the call.
+  await client.topics.describe(topic);
+  send();
+  send();
+  await Promise.all(numbers(100).map(() => producer.flush()));
+  assert.deepEqual(offsets, [0, 1, 2]);
+});
