@@ -81,9 +81,16 @@ final class LogRecovery {
         if (!storage.exists(context.directory())) {
             storage.createDirectories(context.directory());
         }
-        SegmentSwap.finishInterrupted(context);
-        var bases = listSegments();
+        // A start opens thousands of logs, so the directory is listed again only after a change.
         var names = storage.list(context.directory());
+        if (names.stream().anyMatch(name -> LogFileNames.swapRange(name).isPresent())) {
+            SegmentSwap.finishInterrupted(context);
+            names = storage.list(context.directory());
+        }
+        var bases = listSegments(names);
+        if (tidy(names, bases)) {
+            names = storage.list(context.directory());
+        }
         var newLog = new NewLog(context);
         if (newLog.isToBeMade(names)) {
             return empty(newLog.make(names, hints.firstEpoch()));
@@ -160,9 +167,8 @@ final class LogRecovery {
         return scan(bases, marker, epochs);
     }
 
-    /// Returns all segments' base offsets in ascending order. Deletes the leftovers of an interrupted swap or roll.
-    private List<Long> listSegments() throws IOException {
-        var names = storage.list(context.directory());
+    /// Returns all segments' base offsets in ascending order.
+    private List<Long> listSegments(List<String> names) throws IOException {
         if (hints.prefix() == LogHints.Prefix.WRITTEN) {
             JournalMember.requireLeft(context.directory(), names);
         }
@@ -173,23 +179,33 @@ final class LogRecovery {
             LogFileNames.baseOffset(name, LogFileNames.SCAN).ifPresent(scanMarkers::add);
         }
         snapshots = new ProducerSnapshots(context, names);
+        return bases; // The names sort as their numbers do.
+    }
+
+    /// Renames or deletes the files that a crash has left over. Returns whether there were any.
+    private boolean tidy(List<String> names, List<Long> bases) throws IOException {
+        var hasChanged = false;
         for (var name : names) {
             var rejoined = LiveFileNames.ofPartedCopy(name, names);
             if (rejoined.isPresent()) {
                 storage.rename(context.file(name), context.file(rejoined.get()));
             } else if (LiveFileNames.isShadowed(name, names)) {
                 storage.delete(context.directory().resolve(name));
-            } else if (LogFileNames.isOurs(name)) {
-                if (isOrphanIndex(name, bases)) {
-                    storage.delete(context.file(name));
-                }
-            } else if (!LogFileNames.isLeftOver(name)) {
-                foreignFiles.add(name);
-            } else if (!LogFileNames.isCopy(name, names)) {
+            } else if (LogFileNames.isOurs(name) ? isOrphanIndex(name, bases) : isLeftOver(name, names)) {
                 storage.delete(context.file(name));
+            } else {
+                if (!LogFileNames.isOurs(name) && !LogFileNames.isLeftOver(name)) {
+                    foreignFiles.add(name);
+                }
+                continue;
             }
+            hasChanged = true;
         }
-        return bases; // The names sort as their numbers do.
+        return hasChanged;
+    }
+
+    private static boolean isLeftOver(String name, List<String> names) {
+        return LogFileNames.isLeftOver(name) && !LogFileNames.isCopy(name, names);
     }
 
     private boolean isEmpty(List<Long> bases) throws IOException {
