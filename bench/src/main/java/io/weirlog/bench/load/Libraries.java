@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +33,7 @@ public final class Libraries extends Benchmark {
     private static final int GROWTH_MAX = 20;
 
     private static final int COUNT_MAX = 500_000;
+    private static final int TURN_BYTES_MAX = 256 << 20;
 
     @Option(
             names = "--job",
@@ -189,7 +191,7 @@ public final class Libraries extends Benchmark {
             if (!failures.containsKey(turn)) {
                 take(turn, scale, servers, folder, figures);
             }
-        } catch (IOException | TimeoutException | RuntimeException e) {
+        } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
             System.err.println("FAILED: " + turn + ": " + e);
             failures.put(turn, e);
             start(turn.client(), servers);
@@ -234,7 +236,7 @@ public final class Libraries extends Benchmark {
         var contender = turn.client().contender();
         var language = turn.client().language();
         var nodes = servers.nodes(contender);
-        int base = nextCounts.getOrDefault(turn, job.action().countMin());
+        int base = Math.min(nextCounts.getOrDefault(turn, job.action().countMin()), TURN_BYTES_MAX / recordBytes);
         var count = base * scale;
         var answer = servers.serve(contender, job, count, name -> {
             var program = programs.get(turn.client());
@@ -244,13 +246,12 @@ public final class Libraries extends Benchmark {
                     ? program.ask(job, name, count)
                     : new ToolJobs(folder, versionOf(contender)).run(job, servers, contender, name, count, recordBytes);
             var cpu = nodes.cpu().minus(nodes.compilersCpu()).minus(cpuBefore);
-            // The servers' figures include the call before the clock.
+            // The servers' figures include the work before the clock.
+            var served = count + job.action().lead();
             var syncs = (double) (nodes.syncs() - syncsBefore) / nodes.count();
-            figures.add(job.row(language, scale, LibraryGoals.SYNCS), contender, syncs / (count + 1));
+            figures.add(job.row(language, scale, LibraryGoals.SYNCS), contender, syncs / served);
             figures.add(
-                    job.row(language, scale, "servers' µs of CPU for each"),
-                    contender,
-                    cpu.toNanos() / 1e3 / (count + 1));
+                    job.row(language, scale, "servers' µs of CPU for each"), contender, cpu.toNanos() / 1e3 / served);
             return own;
         });
         var rate = count / answer.seconds();

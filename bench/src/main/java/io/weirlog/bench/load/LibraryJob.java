@@ -34,7 +34,7 @@ enum LibraryJob {
     PRODUCE("produce of a file", Action.FILE, 0),
     CONSUME("consume into a file", Action.FILE, 0),
     TOPICS("creating topics in one call of Kafka's protocol", Action.TOPICS, 0),
-    RESTART("the longest wait in a restart of all nodes", Action.RESTART, 0);
+    RESTART("the longest wait in a restart of three nodes with TLS", Action.RESTART, 0);
 
     /// Programs know the first actions by their names in lower case.
     enum Action {
@@ -45,7 +45,8 @@ enum LibraryJob {
         DELIVER(40),
         SEND(50),
         WRITE(10_000),
-        READ(10_000),
+        /// A reader's clock starts at its first record, when it has fetched some megabytes already.
+        READ(400_000),
         COMMAND(2),
         FILE(200_000),
         TOPICS(30),
@@ -59,6 +60,11 @@ enum LibraryJob {
 
         int countMin() {
             return countMin;
+        }
+
+        /// Returns the number of records or calls that the programs make before their clock starts.
+        int lead() {
+            return this == WRITE ? 2_000 : 1;
         }
 
         /// Whether a turn's count follows the contender's rate. The others pause, or have a fixed cost for each turn.
