@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
 
 /// The network threads of framed streams. The leader side and the follower side have separate threads.
 ///
@@ -79,8 +81,12 @@ public final class StreamThreads implements AutoCloseable {
 
     /// See [io.weirlog.replication.link.ReplicaTransport#timer].
     DelayedTasks timer() {
-        var thread = threads.next();
-        return (task, delayMillis) -> Timers.trySchedule(thread, delayMillis, () -> CallerRunsExecutor.within(task));
+        // No task is bound to one thread, which may wait for a disk. `next` would disturb the turns of the connections.
+        var all = StreamSupport.stream(threads.spliterator(), false).toList();
+        return (task, delayMillis) -> Timers.trySchedule(
+                all.get(ThreadLocalRandom.current().nextInt(all.size())),
+                delayMillis,
+                () -> CallerRunsExecutor.within(task));
     }
 
     boolean areClosing() {
