@@ -49,10 +49,12 @@ public final class RefusedAppends {
     }
 
     /// "Not leader" and "unknown partition" do not count, because the client simply redirects or gives up.
-    /// Nor does "sealed", which is the answer that a mirror waits for.
+    /// Nor do "sealed", which is the answer that a mirror waits for, and the answer to a probe.
     private static boolean isRefusal(AppendResult outcome) {
         return switch (outcome) {
             case AppendResult.InLog _ -> false;
+            case AppendResult.NotAppended(AppendRefusal.UnexpectedOffset(var expected, var _)) ->
+                expected.value() != Long.MAX_VALUE;
             case AppendResult.NotAppended(var refusal) ->
                 !(refusal instanceof AppendRefusal.NotLeader
                         || refusal instanceof AppendRefusal.UnknownPartition

@@ -39,9 +39,6 @@ public final class Tickets {
     /// The most that a record grows when it is encoded into a batch.
     private static final long RECORD_OVERHEAD_BYTES = 32;
 
-    private static final WriteResponse REFUSED =
-            WriteResponse.newBuilder().setTicketRefused(true).build();
-
     private final TopicLookup topics;
     private final TopicSettings settings;
     private final AtomicWrites writes;
@@ -105,15 +102,35 @@ public final class Tickets {
         boolean isCurrent = topic.id().equals(part.id().topicId())
                 && ticket.getPartitions() == topic.partitions().size()
                 && ticket.getBytesMax() <= bytesMax(topic);
-        var isNeeded = request.inDoubt() || isCurrent
-                ? CompletableFuture.completedFuture(true)
-                : isStored(request, ticket, part);
-        return isNeeded.thenCompose(yes -> yes
-                        ? logs.append(numbered(request, part, ticket.getProducer(), ticket.getEpoch())
-                                        .build())
-                                .thenApply(part::written)
-                        : CompletableFuture.completedFuture(REFUSED))
-                .exceptionallyCompose(failure -> failed(request, Relay.problem(topics.self(), failure)));
+        if (request.inDoubt()) {
+            return store(request, ticket, part).exceptionallyCompose(failure -> unknown(problemOf(failure)));
+        }
+        if (!isCurrent) {
+            return refuseUnlessStored(request, ticket, part);
+        }
+        return store(request, ticket, part).exceptionallyCompose(failure -> {
+            var problem = problemOf(failure);
+            // The leader may know of a lowered limit before this broker does.
+            return problem.getReason() == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
+                    ? refuseUnlessStored(request, ticket, part)
+                    : needsTransaction(problem) ? refused() : ProblemException.failed(problem);
+        });
+    }
+
+    private CompletableFuture<WriteResponse> store(Request request, WriteTicket ticket, WritePlan.Part part) {
+        return logs.append(numbered(request, part, ticket.getProducer(), ticket.getEpoch())
+                        .build())
+                .thenApply(part::written);
+    }
+
+    private CompletableFuture<WriteResponse> refuseUnlessStored(
+            Request request, WriteTicket ticket, WritePlan.Part part) {
+        return isStored(request, ticket, part)
+                .thenCompose(isStored -> isStored
+                        ? store(request, ticket, part)
+                                .exceptionallyCompose(failure ->
+                                        needsTransaction(problemOf(failure)) ? refused() : unknown(problemOf(failure)))
+                        : refused());
     }
 
     /// Each ticket has an epoch of its own, so each batch has the sequence 0, whichever partitions had the others.
@@ -129,28 +146,40 @@ public final class Tickets {
                 .setRecords(RecordList.newBuilder().addRecords(part.records().getRecords(0)))
                 .setExpectedBaseOffset(Long.MAX_VALUE);
         return logs.append(probe.build()).thenApply(_ -> true).exceptionallyCompose(failure -> {
-            var problem = Relay.problem(topics.self(), failure);
+            var problem = problemOf(failure);
             return switch (problem.getReason()) {
                 case ERROR_REASON_PRODUCER_FENCED -> CompletableFuture.completedFuture(true);
                 case ERROR_REASON_UNEXPECTED_OFFSET, ERROR_REASON_TOPIC_ID_MISMATCH ->
                     CompletableFuture.completedFuture(false);
-                default -> ProblemException.failed(problem);
+                default ->
+                    needsTransaction(problem)
+                            ? CompletableFuture.completedFuture(false)
+                            : ProblemException.failed(problem);
             };
         });
     }
 
-    private static CompletableFuture<WriteResponse> failed(Request request, Problem problem) {
-        if (request.inDoubt()) {
-            // A full disk or a closed topic refuses an append before the partition looks for its first attempt.
-            return ProblemException.failed(problem.toBuilder()
-                    .putMetadata(Problems.OUTCOME_KEY, "UNKNOWN")
-                    .build());
-        }
-        // Another request has used the ticket, as when two processes resume from one memory snapshot.
+    /// Whether the leader has looked for the batch in vain, and would take it in a transaction. It may have no room for
+    /// the producer. Or another request has used the ticket, as when two processes resume from one memory snapshot.
+    private static boolean needsTransaction(Problem problem) {
         return problem.getReason() == ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE
-                        || problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
-                ? CompletableFuture.completedFuture(REFUSED)
-                : ProblemException.failed(problem);
+                || problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
+                || problem.getMetadataOrDefault("limit", "").startsWith("producers ");
+    }
+
+    private Problem problemOf(Throwable failure) {
+        return Relay.problem(topics.self(), failure);
+    }
+
+    private static CompletableFuture<WriteResponse> refused() {
+        return CompletableFuture.completedFuture(
+                WriteResponse.newBuilder().setTicketRefused(true).build());
+    }
+
+    /// A full disk or a closed topic refuses an append before the partition looks for its first attempt.
+    private static CompletableFuture<WriteResponse> unknown(Problem problem) {
+        return ProblemException.failed(
+                problem.toBuilder().putMetadata(Problems.OUTCOME_KEY, "UNKNOWN").build());
     }
 
     /// The rest of the topic's limit is for the batch's header, and for compression that makes records larger.

@@ -190,15 +190,17 @@ class TicketsTest {
         assertEquals(List.of("next"), other.committedValues(TOPIC, 1));
     }
 
-    @Test
-    void aRefusedRepetitionDoesNotDenyItsFirstAttempt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRefusedRepetitionDoesNotDenyItsFirstAttempt(boolean inDoubt) {
         var node = ofOne(Map.of(), 1).node(1);
-        var request = request(
-                "x".repeat(3_000),
-                write(node, request("first", ByteString.EMPTY)).getTicket());
+        var request =
+                request("small", write(node, request("first", ByteString.EMPTY)).getTicket());
+        var records = request.getRecordsBuilder(0);
+        records.addRecords(records.getRecords(0).toBuilder().setValue(ByteString.copyFromUtf8("x".repeat(3_000))));
         write(node, request);
         node.client().admin().alterTopic(TOPIC, Map.of("max.message.bytes", "2000"), Set.of());
-        var failure = assertThrows(StatusRuntimeException.class, () -> write(node, request.setInDoubt(true)));
+        var failure = assertThrows(StatusRuntimeException.class, () -> write(node, request.setInDoubt(inDoubt)));
         assertEquals("UNKNOWN", Problems.fromThrowable(failure).getMetadataOrThrow(Problems.OUTCOME_KEY));
     }
 
