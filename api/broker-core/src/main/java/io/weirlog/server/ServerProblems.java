@@ -2,6 +2,7 @@ package io.weirlog.server;
 
 import io.grpc.Status;
 import io.weirlog.common.BrokerId;
+import io.weirlog.common.Futures;
 import io.weirlog.common.Offset;
 import io.weirlog.common.TopicId;
 import io.weirlog.log.BatchCheckResult;
@@ -14,9 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Builds the errors that the broker returns, so that reasons, status codes and advice are defined in one place.
 public final class ServerProblems {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerProblems.class);
     private static final long RETRY_MILLIS = 100;
     private static final long EPOCH_RETRY_MILLIS = 20;
     private static final long DISK_RETRY_MILLIS = 1_000;
@@ -384,6 +389,19 @@ public final class ServerProblems {
 
     public static Problem internal(String message) {
         return Problems.problem(Status.Code.INTERNAL, ErrorReason.ERROR_REASON_INTERNAL, message);
+    }
+
+    /// Returns the error for a failure that has no other, and logs it. A stopping node rejects tasks while its ports
+    /// are still open. That is no fault, and the caller should ask another broker.
+    ///
+    /// @param what such as "a fetch"
+    public static Problem unexpected(String what, Throwable failure) {
+        var cause = Futures.cause(failure);
+        if (cause instanceof RejectedExecutionException) {
+            return shuttingDown();
+        }
+        LOG.error("{} failed", what, cause);
+        return internal("the request failed: see the broker's log");
     }
 
     /// Returns a transient error with the usual retry delay.

@@ -33,13 +33,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Finds topics and partitions in the newest metadata, and builds the errors for unknown names.
 public final class TopicLookup {
-    private static final Logger LOG = LoggerFactory.getLogger(TopicLookup.class);
-
     private final MetadataFeed feed;
     private final BrokerId self;
     /// Waits for unknown names to reach this broker's metadata. It is empty for requests that other brokers forward.
@@ -168,8 +164,7 @@ public final class TopicLookup {
             return;
         }
         var _ = known.thenRun(Context.current().wrap(next)).exceptionally(failure -> {
-            LOG.error("a request failed", failure);
-            response.onError(Problems.toStatus(ServerProblems.internal("the request failed: see the broker's log")));
+            response.onError(Problems.toStatus(ServerProblems.unexpected("a request", failure)));
             return null;
         });
     }

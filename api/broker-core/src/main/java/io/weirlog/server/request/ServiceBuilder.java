@@ -23,14 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Binds the methods of a gRPC service to the functions that answer them. A function refuses a request with a
 /// [ProblemException]. gRPC answers `UNIMPLEMENTED` for the methods that are left out.
 public final class ServiceBuilder {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceBuilder.class);
-
     private final ServiceDescriptor service;
     private final List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
 
@@ -92,8 +88,7 @@ public final class ServiceBuilder {
         if (cause instanceof StatusRuntimeException) {
             return cause; // This status comes from another node, or from a service within the process.
         }
-        LOG.error("a request could not be answered", cause);
-        return Problems.toStatus(ServerProblems.internal("the request failed: see the broker's log"));
+        return Problems.toStatus(ServerProblems.unexpected("a request", cause));
     }
 
     /// Ends a call with a problem, from the call's own thread. Returns a listener that ignores the rest.

@@ -12,13 +12,9 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Converts the failures of the store, the metadata and other services.
 public final class RestoreProblems {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreProblems.class);
-
     private RestoreProblems() {}
 
     public static ProblemException refused(String message) {
@@ -43,10 +39,7 @@ public final class RestoreProblems {
                 refused("the store failed: " + e.getMessage()).problem();
             case NoRoomException e -> ServerProblems.overloaded(e.limit());
             case IOException e -> ServerProblems.logCorrupt(String.valueOf(e.getMessage()));
-            case Throwable e -> {
-                LOG.error("a request for a backup failed", e);
-                yield ServerProblems.internal("the request failed: see the broker's log");
-            }
+            case Throwable e -> ServerProblems.unexpected("a request for a backup", e);
         };
     }
 

@@ -12,8 +12,6 @@ import io.weirlog.wire.Problems;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The JSON API, for `curl` users and the console. It translates requests into calls of this node's gRPC services, so
 /// the same limits and errors apply, and any broker can answer.
@@ -23,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class JsonApi {
     static final String PREFIX = "/v1/";
 
-    private static final Logger LOG = LoggerFactory.getLogger(JsonApi.class);
 
     private final Channel channel;
     private final RpcCalls rpcs;
@@ -76,8 +73,7 @@ public final class JsonApi {
             }
             return HttpAnswer.of(new HttpRefusal(Problems.fromThrowable(e)));
         } catch (RuntimeException e) {
-            LOG.error("a request over HTTP failed", e);
-            return HttpAnswer.of(new HttpRefusal(ServerProblems.internal("the request failed: see the broker's log")));
+            return HttpAnswer.of(new HttpRefusal(ServerProblems.unexpected("a request over HTTP", e)));
         }
     }
 

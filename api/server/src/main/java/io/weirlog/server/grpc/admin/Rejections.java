@@ -11,12 +11,9 @@ import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Problems;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Translates the metadata state machine's rejections into protobuf problems.
 final class Rejections {
-    private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
     /// The retry delay for a cause that an operator must mend. The Java client's timeout is equally long, so it fails
     /// at once instead of retrying.
     private static final long LONG_RETRY_MILLIS = 30_000;
@@ -107,8 +104,7 @@ final class Rejections {
         if (cause instanceof MetadataUnavailableException unavailable) {
             return unavailable(unavailable);
         }
-        LOG.error("a metadata request failed", cause);
-        return ServerProblems.internal("the request failed: see the broker's log");
+        return ServerProblems.unexpected("a metadata request", cause);
     }
 
     static Problem unavailable(MetadataUnavailableException e) {

@@ -2,7 +2,6 @@ package io.weirlog.server.grpc.consume;
 
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.weirlog.common.Futures;
 import io.weirlog.server.ProtoTimes;
 import io.weirlog.server.ServerProblems;
 import io.weirlog.server.grpc.OpenStreams;
@@ -18,11 +17,8 @@ import io.weirlog.wire.Problems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A pending fetch. Its reads and its answer run on its sequential executor.
 ///
@@ -47,7 +43,6 @@ record FetchTask(
     /// archive, if it has found nothing else.
     static final long ARCHIVE_MILLIS_MAX = 3_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(FetchTask.class);
 
     /// Runs a step on the sequential executor. An exception fails the call, which would otherwise stay open.
     void execute(Runnable part) {
@@ -60,14 +55,8 @@ record FetchTask(
         });
     }
 
-    /// A stopping node rejects tasks while its port for nodes is still open. The caller then asks another broker.
     void fail(Throwable failure) {
-        if (Futures.cause(failure) instanceof RejectedExecutionException) {
-            response.onError(Problems.toStatus(ServerProblems.shuttingDown()));
-            return;
-        }
-        LOG.error("a fetch failed", failure);
-        response.onError(Problems.toStatus(ServerProblems.internal("the fetch failed: see the broker's log")));
+        response.onError(Problems.toStatus(ServerProblems.unexpected("a fetch", failure)));
     }
 
     /// Runs the action when the call ends for any reason. It runs on any thread, and must not block.

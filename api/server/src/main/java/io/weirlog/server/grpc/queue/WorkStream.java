@@ -35,8 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Handles the protocol of one Work stream; [WorkSession] settles and takes jobs. All work runs on one sequential
 /// executor.
@@ -48,7 +46,6 @@ import org.slf4j.LoggerFactory;
 /// | working | the node stops | draining: it ends when its jobs are settled, or after a grace |
 /// | any | cancellation, or a problem | ended |
 final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenStream {
-    private static final Logger LOG = LoggerFactory.getLogger(WorkStream.class);
     private static final long HOLD_MILLIS_DEFAULT = 3_600_000;
     private static final long GRACE_MILLIS_MAX = 3_000;
     /// A client may settle while jobs wait for it in the transport, until so many bytes of answers wait too.
@@ -188,8 +185,7 @@ final class WorkStream implements StreamObserver<WorkRequest>, OpenStreams.OpenS
                 if (Futures.cause(e) instanceof ProblemException refused) {
                     fail(refused.problem());
                 } else {
-                    LOG.error("a Work stream failed", e);
-                    fail(ServerProblems.internal("the stream failed: see the broker's log"));
+                    fail(ServerProblems.unexpected("a Work stream", e));
                 }
             }
         });
