@@ -19,8 +19,7 @@ abstract class JournalFixture {
     static final Path FOLDER = Path.of("/data");
     static final Path FILE = FOLDER.resolve(Journal.FILE);
     static final Journal.Options OPTIONS = new Journal.Options(256 << 10, true, 7);
-    static final LogConfig CONFIG =
-            LogConfig.builder().segmentIndexBytes(1200).build();
+    static final LogConfig CONFIG = LogConfig.builder().segmentIndexBytes(1200).build();
 
     final ArrayDeque<Runnable> checkpoints = new ArrayDeque<>();
     final List<PartitionLog> failed = new ArrayList<>();

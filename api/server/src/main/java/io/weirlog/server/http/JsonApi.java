@@ -21,7 +21,6 @@ import java.util.Set;
 public final class JsonApi {
     static final String PREFIX = "/v1/";
 
-
     private final Channel channel;
     private final RpcCalls rpcs;
     private final HttpConfig.Records records;

@@ -43,7 +43,6 @@ record FetchTask(
     /// archive, if it has found nothing else.
     static final long ARCHIVE_MILLIS_MAX = 3_000;
 
-
     /// Runs a step on the sequential executor. An exception fails the call, which would otherwise stay open.
     void execute(Runnable part) {
         sequential.execute(() -> {
