@@ -68,7 +68,7 @@ final class TunedNegotiator implements ProtocolNegotiator {
             @Override
             public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) throws Http2Exception {
                 decoder.frameListener(listener);
-                connection.setCumulator(new SlowFrames(() -> heard(listener, context)));
+                connection.setCumulator(new SlowFrames(() -> heard(listener, context), System::nanoTime));
                 var larger = new Http2Settings().maxFrameSize(FRAME_BYTES_MAX);
                 var unused = connection.encoder().writeSettings(context, larger, context.newPromise());
                 super.onSettingsRead(context, settings);
