@@ -123,6 +123,7 @@ public final class DamagedLog implements AutoCloseable {
     }
 
     /// Works like [PartitionLog#copyTail], but copies whole segments, because damage may hide the offset's position.
+    /// Unreadable sectors become zeros.
     public void copyTail(Offset from, Path directory) throws IOException {
         state.checkOpen();
         LogTail.copySegments(context, basesFrom(from), from.value(), directory);

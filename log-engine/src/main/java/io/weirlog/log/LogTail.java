@@ -11,6 +11,11 @@ import java.util.List;
 /// so a damaged batch does not cost the sound ones behind it.
 final class LogTail {
     private static final int COPY_BYTES = 1 << 20;
+    private static final int SECTOR_BYTES = 4096;
+
+    private interface Reader {
+        void read(SegmentFile file, long position, ByteBuffer target) throws IOException;
+    }
 
     private LogTail() {}
 
@@ -37,10 +42,28 @@ final class LogTail {
         for (var base : bases) {
             var source = context.segmentFile(base, LogFileNames.LOG);
             var sizeBytes = (int) Math.min(storage.sizeBytes(source), Integer.MAX_VALUE);
-            copyBytes(context, source, 0, sizeBytes, LogFileNames.segmentFile(target, base, LogFileNames.LOG));
+            var file = LogFileNames.segmentFile(target, base, LogFileNames.LOG);
+            copyBytes(context, source, 0, sizeBytes, file, LogTail::salvage);
             createIndexes(storage, target, base);
         }
         finish(context, start, target);
+    }
+
+    /// Reads again sector by sector after an error, and gives zeros for the sectors that stay unreadable.
+    private static void salvage(SegmentFile file, long position, ByteBuffer target) throws IOException {
+        try {
+            file.read(position, target);
+        } catch (UnreadableLogException _) {
+            for (int at = 0; at < target.limit(); at += SECTOR_BYTES) {
+                int bytes = Math.min(SECTOR_BYTES, target.limit() - at);
+                try {
+                    file.read(position + at, target.slice(at, bytes));
+                } catch (UnreadableLogException _) {
+                    target.put(at, new byte[bytes]);
+                }
+            }
+            target.position(target.limit());
+        }
     }
 
     /// Indexes are sparse, so empty ones are valid.
@@ -65,13 +88,18 @@ final class LogTail {
 
     /// Replaces the content of `target` by a part of a segment's file, and syncs it.
     static void copyBytes(LogContext context, Path source, int from, int to, Path target) throws IOException {
+        copyBytes(context, source, from, to, target, SegmentFile::read);
+    }
+
+    private static void copyBytes(LogContext context, Path source, int from, int to, Path target, Reader reader)
+            throws IOException {
         var chunk = ByteBuffer.allocate(Math.min(to - from, COPY_BYTES));
         try (var in = SegmentFile.open(context, source);
                 var out = context.storage().openForWrite(target)) {
             out.truncate(0);
             for (var at = from; at < to; at += chunk.limit()) {
                 chunk.clear().limit(Math.min(chunk.capacity(), to - at));
-                in.read(at, chunk);
+                reader.read(in, at, chunk);
                 out.write(at - from, chunk.flip());
             }
             out.syncData();

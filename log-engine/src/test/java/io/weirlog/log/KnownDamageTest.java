@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.weirlog.common.Offset;
 import io.weirlog.log.fault.FaultyStorage;
 import io.weirlog.log.fault.LossMode;
+import io.weirlog.log.fault.Operation;
 import io.weirlog.record.BatchFormat;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,6 +80,25 @@ class KnownDamageTest {
     private DamagedLog openDamaged() throws IOException {
         return DamagedLog.open(disk, CrashRun.DIRECTORY, TestLogs.IDENTITY, CONFIG, Offset.ZERO)
                 .orElseThrow();
+    }
+
+    /// Listing and opening count as reads. A second failure is that of the repetition, as with a bad sector.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadErrorCostsTheCopyOfATailOnlyItsSector(boolean lasts) throws IOException {
+        flip(0);
+        var copy = CrashRun.DIRECTORY.resolveSibling("copy");
+        try (var damaged = openDamaged()) {
+            disk.faults().failNth(Operation.READ, 3, lasts ? 2 : 1);
+            damaged.copyTail(Offset.ZERO, copy);
+        }
+
+        for (long base : List.of(0L, 2L, 4L)) {
+            var original = disk.content(segment(base));
+            assertArrayEquals(
+                    lasts && base == 0 ? new byte[original.length] : original,
+                    disk.content(LogFileNames.segmentFile(copy, base, LogFileNames.LOG)));
+        }
     }
 
     /// Only one slot covers the damage, as after a journal's replay, and no watermark does.

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 public final class Faults {
     private final Random random;
     private final Map<Operation, Integer> callsUntilFailure = new EnumMap<>(Operation.class);
+    private final Map<Operation, Integer> failuresInARow = new EnumMap<>(Operation.class);
     private final Map<Operation, Integer> calls = new EnumMap<>(Operation.class);
     private final Set<Operation> failed = EnumSet.noneOf(Operation.class);
     private Optional<Consumer<Operation>> boundaryListener = Optional.empty();
@@ -39,7 +40,13 @@ public final class Faults {
 
     /// The `nth` call of this kind from now on fails, 1 being the next: with EIO, a write after a part of its bytes.
     public void failNth(Operation operation, int nth) {
+        failNth(operation, nth, 1);
+    }
+
+    /// The same, for `count` calls in a row.
+    public void failNth(Operation operation, int nth, int count) {
         callsUntilFailure.put(operation, nth);
+        failuresInARow.put(operation, count);
     }
 
     /// From now on files may grow by this many bytes in all; then a write writes what still fits and fails (ENOSPC).
@@ -193,6 +200,9 @@ public final class Faults {
         }
         if (left == 0) {
             failed.add(operation);
+            if (failuresInARow.merge(operation, -1, Integer::sum) > 0) {
+                callsUntilFailure.put(operation, 1);
+            }
         }
         return left == 0;
     }

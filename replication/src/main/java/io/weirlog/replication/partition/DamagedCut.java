@@ -2,7 +2,6 @@ package io.weirlog.replication.partition;
 
 import io.weirlog.common.Offset;
 import io.weirlog.log.DamagedLog;
-import io.weirlog.log.UnreadableLogException;
 import io.weirlog.replication.directory.KeptTails;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -36,8 +35,7 @@ record DamagedCut(PartitionContext host, HostServices services, DamagedLog log, 
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: its records from offset {} on cannot be kept aside: {}", host.name(), from, e.toString());
-            // Truncate without a copy if the log is unreadable: no later attempt may be able to read that sector.
-            return e instanceof UnreadableLogException;
+            return false;
         }
     }
 }
