@@ -1,7 +1,7 @@
 package io.weirlog.replication.trash;
 
 import io.weirlog.common.TopicPartition;
-import io.weirlog.log.storage.NoRoomException;
+import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.memory.WorkMemory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ public final class TrashUpkeep {
     private final Trash trash;
     private final Path root;
     private volatile Optional<Long> warnedNanos = Optional.empty();
-    private volatile Optional<Long> lackedHeapNanos = Optional.empty();
+    private volatile Optional<Long> postponedNanos = Optional.empty();
     private Checked checked = new Checked(TrashPolicy.UNKNOWN, 0);
     /// Until then nothing expires, unless the policy or the items change.
     private long dueMillis;
@@ -253,7 +253,7 @@ public final class TrashUpkeep {
     /// Returns the rewrites of the segments that have both erased offsets and others. They take long, so they run on
     /// another thread than [#evict], one at a time.
     public List<Runnable> erasures(WorkMemory work, LongPredicate hasRoomFor) {
-        if (lackedHeapNanos
+        if (postponedNanos
                 .filter(at -> trash.clock().nanoTime() - at < ERASURE_RETRY_NANOS)
                 .isPresent()) {
             return List.of();
@@ -281,9 +281,9 @@ public final class TrashUpkeep {
                 folder.add(erased);
                 folder.doom(erased);
             }
-        } catch (NoRoomException e) {
+        } catch (SystemLimitException e) {
             LOG.warn("{} is erased later: {}", segment.batches().file(), e.getMessage());
-            lackedHeapNanos = Optional.of(trash.clock().nanoTime());
+            postponedNanos = Optional.of(trash.clock().nanoTime());
         } catch (IOException e) {
             LOG.warn(
                     "{} leaves the trash, because it cannot be erased in part: {}",

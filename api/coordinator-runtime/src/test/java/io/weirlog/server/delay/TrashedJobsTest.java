@@ -45,9 +45,9 @@ class TrashedJobsTest {
     }
 
     @Test
-    void theLatestDeletionsGetATenthOfTheFreeSpace() {
-        assertEquals(new TrashedJobs(Set.of(id(0), id(1)), Set.of()), TrashedJobs.of(image(5), COUNTS, 20 * BYTES_MIN));
-        for (long freeBytes : List.of(19 * BYTES_MIN, 0L)) {
+    void theLatestDeletionsGetAsMuchAsIsFree() {
+        assertEquals(new TrashedJobs(Set.of(id(0), id(1)), Set.of()), TrashedJobs.of(image(5), COUNTS, 2 * BYTES_MIN));
+        for (long freeBytes : List.of(2 * BYTES_MIN - 1, 0L)) {
             assertEquals(new TrashedJobs(Set.of(id(1)), Set.of(id(0))), TrashedJobs.of(image(5), COUNTS, freeBytes));
         }
     }
