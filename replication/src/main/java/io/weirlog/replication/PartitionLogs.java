@@ -29,6 +29,7 @@ import io.weirlog.replication.partition.PartitionHost;
 import io.weirlog.replication.partition.PartitionView;
 import io.weirlog.replication.partition.PartitionView.Failed.Cause;
 import io.weirlog.replication.partition.RepairManager;
+import io.weirlog.replication.partition.ReplicationStats;
 import io.weirlog.replication.partition.ShortLog;
 import io.weirlog.replication.trash.Trash;
 import java.io.IOException;
@@ -72,6 +73,7 @@ final class PartitionLogs implements PartitionHost.Disk {
     private final Trash trash;
     private final LogOpener opener;
     private final WaitingLogs waiting;
+    private final ReplicationStats stats;
     private volatile Consumer<PartitionHost> openedUnread = _ -> {};
     private volatile boolean closing;
 
@@ -83,7 +85,9 @@ final class PartitionLogs implements PartitionHost.Disk {
             ReplicationClock clock,
             Execution execution,
             DelayedTasks later,
-            IsrController controller) {
+            IsrController controller,
+            ReplicationStats stats) {
+        this.stats = stats;
         this.storage = disks.logStorage;
         this.directories = disks.directories;
         this.failures = disks.failures;
@@ -240,7 +244,7 @@ final class PartitionLogs implements PartitionHost.Disk {
         } catch (LogOpenException e) {
             refused(directory, host, e);
         } catch (SystemLimitException e) {
-            LOG.warn("{} is opened a little later: {}", host.name(), e.getMessage());
+            stats.warnOf(host.name(), e);
             later.schedule(() -> again(host, () -> openNow(directory, host)), OPEN_AGAIN_MILLIS);
         } catch (IOException e) {
             if (DiskFull.isCauseOf(e)) {

@@ -93,7 +93,7 @@ final class ReplicationParts {
         this.readFailures = new ReadFailures(clock::nanoTime, hosts::containsKey);
         this.disks = new ReplicaDisks(storage, config, clock, execution, hosts.values(), failure::complete);
         this.hosted = new HostedPartitions(hosts, config, clock, execution, failure::complete);
-        this.logs = new PartitionLogs(self, disks, config, clock, execution, janitor, controller);
+        this.logs = new PartitionLogs(self, disks, config, clock, execution, janitor, controller, stats);
         this.streamers = execution.pool(Execution.Job.STREAM, config.shards());
         this.loaders = new BacklogThreads(hosted, config, execution, streamers);
         var windows = new WindowMemory(execution.heapBytes());

@@ -74,7 +74,7 @@ public final class PartitionHost implements Shard.Member, PartitionContext {
         this.services = services;
         this.disk = disk;
         this.published = new PublishedView(assignment.displayName());
-        this.log = new ReplicaLog(this, services.syncer());
+        this.log = new ReplicaLog(this, services);
         this.roles = new RoleManager(this, services, log, published, lastSession);
         this.diskFailures = new DiskFailureHandler(this, services, log, roles, published);
         this.turn = new AppendTurn(roles, published);

@@ -10,17 +10,13 @@ import io.weirlog.replication.sync.SyncScheduler;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Holds a partition's open log and schedules its syncs: those that the role requests, and background flushes.
 ///
 /// Only the owner thread may call it, except [#current] and [#formerEnd].
 final class ReplicaLog {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLog.class);
-
     private final PartitionContext host;
-    private final SyncScheduler syncer;
+    private final HostServices services;
     private volatile @Nullable PartitionLog log;
     private SyncScheduler.@Nullable Ticket syncTicket;
     private FlushPolicy flushes = new FlushPolicy(Offset.ZERO);
@@ -29,9 +25,9 @@ final class ReplicaLog {
 
     private volatile Optional<Offset> formerEnd = Optional.empty();
 
-    ReplicaLog(PartitionContext host, SyncScheduler syncer) {
+    ReplicaLog(PartitionContext host, HostServices services) {
         this.host = host;
-        this.syncer = syncer;
+        this.services = services;
     }
 
     Optional<PartitionLog> current() {
@@ -46,10 +42,11 @@ final class ReplicaLog {
         Invariant.check(log == null, "%s is opened twice", host.name());
         log = opened;
         formerEnd = Optional.empty();
-        syncTicket = syncer.ticket(
-                opened,
-                end -> host.later(() -> ifStill(opened, host::synced)),
-                failure -> host.later(() -> ifStill(opened, () -> syncFailed(failure))));
+        syncTicket = services.syncer()
+                .ticket(
+                        opened,
+                        end -> host.later(() -> ifStill(opened, host::synced)),
+                        failure -> host.later(() -> ifStill(opened, () -> syncFailed(failure))));
         flushes = new FlushPolicy(opened.syncedOffset());
     }
 
@@ -127,7 +124,7 @@ final class ReplicaLog {
 
     private void syncFailed(IOException failure) {
         if (failure instanceof SystemLimitException limit) {
-            LOG.warn("{} is synced a little later: {}", host.name(), limit.getMessage());
+            services.stats().warnOf(host.name(), limit);
             syncIsMissing = true;
         } else {
             host.storageFailed(failure);

@@ -1,12 +1,14 @@
 package io.weirlog.replication.partition;
 
 import io.weirlog.common.SafeText;
+import io.weirlog.log.storage.SystemLimitException;
 import io.weirlog.replication.core.PartitionMetadata;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -31,6 +33,7 @@ public final class ReplicationStats {
     private final LongAdder followerReadBytes = new LongAdder();
     private final Map<BadInput, Refused> refused = new EnumMap<>(BadInput.class);
     private final LongSupplier nanoTime;
+    private final AtomicLong limitWarningDueNanos;
     private volatile LongConsumer watermarkNanos = nanos -> {};
 
     private record Dispute(long firstNanos, long lastNanos) {
@@ -49,6 +52,7 @@ public final class ReplicationStats {
 
     public ReplicationStats(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        this.limitWarningDueNanos = new AtomicLong(nanoTime.getAsLong());
         for (var kind : BadInput.values()) {
             refused.put(kind, new Refused());
         }
@@ -91,6 +95,15 @@ public final class ReplicationStats {
         }
         if (now - first >= LASTING_NANOS) {
             refuse(kind, what);
+        }
+    }
+
+    /// Logs that a partition must repeat a step. All partitions meet such a limit together, so few are named.
+    public void warnOf(String partition, SystemLimitException limit) {
+        long now = nanoTime.getAsLong();
+        long due = limitWarningDueNanos.get();
+        if (now - due >= 0 && limitWarningDueNanos.compareAndSet(due, now + LOG_PAUSE_NANOS)) {
+            LOG.warn("{} tries again a little later, as other partitions may: {}", partition, limit.getMessage());
         }
     }
 

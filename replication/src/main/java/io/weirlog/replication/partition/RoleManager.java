@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
 /// Everything but [#whileIn] is for the owner thread.
 final class RoleManager implements RoleContext {
     private static final Logger LOG = LoggerFactory.getLogger(RoleManager.class);
-    private static final long WARNING_MILLIS = 1000;
 
     private final PartitionContext host;
     private final HostServices services;
@@ -50,8 +49,6 @@ final class RoleManager implements RoleContext {
     private @Nullable PartitionRole role;
     /// Whether the next tick must retry the role, because no file could be opened or a new leader waits for the store.
     private boolean roleIsMissing;
-
-    private long warnedMillis = Long.MIN_VALUE / 2;
 
     /// @param lastSession new sessions of this replica are numbered after this one
     RoleManager(
@@ -417,7 +414,7 @@ final class RoleManager implements RoleContext {
         if (openLog.isEmpty() || published.isFailed()) {
             return;
         }
-        LOG.warn("{} tries again: {}", host.name(), limit.getMessage());
+        warnOf(limit);
         roleIsMissing = true;
         published.publish(
                 new PartitionView.Following(host.assignment().leaderEpoch(), published.highWatermark(), openLog.get()));
@@ -426,10 +423,6 @@ final class RoleManager implements RoleContext {
 
     @Override
     public void warnOf(SystemLimitException limit) {
-        var nowMillis = services.nowMillis();
-        if (nowMillis - warnedMillis >= WARNING_MILLIS) {
-            warnedMillis = nowMillis;
-            LOG.warn("{}: {}", host.name(), limit.getMessage());
-        }
+        services.stats().warnOf(host.name(), limit);
     }
 }
