@@ -9,6 +9,7 @@ import io.weirlog.server.config.SecurityKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class TokenFiles implements AutoCloseable {
     private static final SecretBytes NO_TOKEN = SecretBytes.of(new byte[1]);
 
     private static final long RELOAD_MILLIS = 1_000;
+
+    /// A file may be missing or empty for this many reloads while it is being replaced.
+    static final int RELOADS_ABSENT_MAX = 10;
 
     private final Optional<TokenFile> admin;
     private final Optional<TokenFile> metrics;
@@ -72,7 +76,7 @@ public final class TokenFiles implements AutoCloseable {
 
     /// Returns whether both files hold the same token, which would make Prometheus a super user.
     private static boolean isShared(List<SecretBytes> hashes) {
-        return hashes.size() == 2 && hashes.getFirst().equals(hashes.getLast());
+        return hashes.size() == 2 && hashes.getFirst().equals(hashes.getLast()) && !hashes.contains(NO_TOKEN);
     }
 
     private String sharedProblem() {
@@ -90,7 +94,7 @@ public final class TokenFiles implements AutoCloseable {
                 .isPresent();
     }
 
-    /// Reloads changed tokens. If a file is unusable, its previous token stays valid.
+    /// Reloads changed tokens. An unusable file keeps its previous token, unless it stays missing or empty.
     synchronized void reload() {
         var files = files();
         var hashes = files.stream().map(TokenFile::readAgain).toList();
@@ -113,13 +117,19 @@ public final class TokenFiles implements AutoCloseable {
     private static final class TokenFile {
         private final Path path;
         private final String name;
+        /// A pipe may disappear once it has delivered its token.
+        private final boolean wasRegular;
+
         private volatile SecretBytes hash;
         /// The failure that was logged last, so that a lasting one is logged once.
         private String failure = "";
 
+        private int reloadsAbsent;
+
         TokenFile(ConfigKey<Path> key, Path path) throws IOException {
             this.path = path;
             this.name = path + " (" + key.name() + ")";
+            this.wasRegular = Files.isRegularFile(path) || Files.notExists(path);
             // The chart's job may deliver the metrics token after the start, and monitoring must not stop a node.
             if (key.equals(SecurityKeys.AUTH_METRICS_TOKEN_FILE) && Files.notExists(path)) {
                 LOG.warn("{} does not exist: the node has no metrics token until it does", name);
@@ -148,9 +158,10 @@ public final class TokenFiles implements AutoCloseable {
             if (Files.exists(path) && !Files.isRegularFile(path)) {
                 return hash; // A pipe delivers its token once.
             }
-            if (hash.equals(NO_TOKEN) && Files.notExists(path)) {
-                return hash; // The missing file was logged at startup.
+            if (isAbsent()) {
+                return ++reloadsAbsent > RELOADS_ABSENT_MAX ? NO_TOKEN : hash;
             }
+            reloadsAbsent = 0;
             try {
                 var read = read();
                 failure = "";
@@ -165,10 +176,21 @@ public final class TokenFiles implements AutoCloseable {
             }
         }
 
+        private boolean isAbsent() {
+            try {
+                return Files.size(path) <= "\r\n".length();
+            } catch (IOException e) {
+                return e instanceof NoSuchFileException && wasRegular;
+            }
+        }
+
         void use(SecretBytes read) {
             if (!read.equals(hash)) {
                 hash = read;
-                LOG.info("the new token in {} is in use, and the former one has ended", name);
+                LOG.info(
+                        "the former token of {} has ended, and {} is in use",
+                        name,
+                        read.equals(NO_TOKEN) ? "none" : "the new one");
             }
         }
     }

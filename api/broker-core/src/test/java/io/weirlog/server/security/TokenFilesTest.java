@@ -47,6 +47,22 @@ class TokenFilesTest {
     }
 
     @Test
+    void aTokenEndsIfItsFileStaysMissingOrEmpty() throws Exception {
+        try (var tokens = TokenFiles.open(write("admin", FIRST), write("metrics", SECOND))) {
+            Files.delete(folder.resolve("admin"));
+            write("metrics", "");
+            for (int i = 0; i <= TokenFiles.RELOADS_ABSENT_MAX; i++) {
+                tokens.reload();
+            }
+            assertFalse(isAdmin(tokens, FIRST) || tokens.isMetricsToken(SECOND));
+
+            write("admin", THIRD);
+            tokens.reload();
+            assertTrue(isAdmin(tokens, THIRD));
+        }
+    }
+
+    @Test
     void oneNewTokenInBothFilesReplacesNeither() throws Exception {
         try (var tokens = TokenFiles.open(write("admin", FIRST), write("metrics", SECOND))) {
             synchronized (tokens) { // The timer must not see one file changed before the other.
