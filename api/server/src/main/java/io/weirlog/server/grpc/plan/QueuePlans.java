@@ -115,7 +115,7 @@ final class QueuePlans {
         plan.restsOn(topic.id());
         if (!settings.topics().containsKey(name)) {
             if (DeadTopics.expiresByDefault(topic)) {
-                plan.warn("Topic " + name + " is set to keep its records forever, if you may alter it.");
+                plan.warn("Topic " + name + " is set to keep its records forever.");
             }
             return;
         }

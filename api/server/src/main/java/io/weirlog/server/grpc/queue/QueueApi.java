@@ -130,19 +130,19 @@ public final class QueueApi {
             return requireAbsent(request.getQueue()).thenCompose(_ -> ProblemException.failed(refusal.get()));
         }
         boolean wasRehearsing = topics.image().isRehearsing();
-        var absent = request.getValidateOnly()
-                ? requireAbsent(request.getQueue())
-                : CompletableFuture.<Void>completedFuture(null);
+        Function<CreateQueueRequest, CompletableFuture<Void>> absent =
+                one -> one.getValidateOnly() ? requireAbsent(one.getQueue()) : CompletableFuture.completedFuture(null);
         return new SafeQueues(topics, queues, services)
                 .create(
                         whole,
                         ConfigQueues.readsOwnTopic(request),
-                        one -> absent.thenCompose(_ -> queues.create(one, client, () -> {
-                            ProblemException.throwIfPresent(
-                                    MirrorProblems.rehearsalChanged(topics.image(), wasRehearsing));
-                            requireTopics(SettingsMessages.asChange(one));
-                            holds.require(held);
-                        })));
+                        one -> absent.apply(one)
+                                .thenCompose(_ -> queues.create(one, client, () -> {
+                                    ProblemException.throwIfPresent(
+                                            MirrorProblems.rehearsalChanged(topics.image(), wasRehearsing));
+                                    requireTopics(SettingsMessages.asChange(one));
+                                    holds.require(held);
+                                })));
     }
 
     private CompletableFuture<Void> requireAbsent(String queue) {
@@ -162,7 +162,7 @@ public final class QueueApi {
         return new SafeQueues(topics, queues, services)
                 .alter(
                         request,
-                        () -> queues.alter(request, client, (before, after) -> {
+                        one -> queues.alter(one, client, (before, after) -> {
                             before.topics().keySet().forEach(read);
                             ProblemException.throwIfPresent(
                                     after.deadTopic().flatMap(topic -> rights.writeRefusal(topic, "")));

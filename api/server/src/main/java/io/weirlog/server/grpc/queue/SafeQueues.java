@@ -26,15 +26,17 @@ import io.weirlog.v1.CreateQueueResponse;
 import io.weirlog.v1.CreateTopicRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Problem;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Gives a queue a dead topic that keeps its letters, and creates that topic and the queue's own if they are missing.
 final class SafeQueues {
+    private interface Call<R> {
+        CompletableFuture<R> run(boolean validateOnly);
+    }
+
     private final TopicLookup topics;
     private final RoutedQueues queues;
     private final QueueTopics admin;
@@ -56,23 +58,22 @@ final class SafeQueues {
         var own = Optional.of(request.getQueue()).filter(_ -> readsOwnTopic);
         return withDeadTopic(request)
                 .thenCompose(whole -> withTopics(
-                                SettingsMessages.asChange(whole),
-                                own,
-                                () -> create.apply(whole),
-                                CreateQueueResponse.getDefaultInstance())
-                        .thenCompose(done -> keepLetters(SettingsMessages.asChange(whole))
-                                .thenApply(warnings -> done.toBuilder()
-                                        .addAllWarnings(warnings)
-                                        .build())));
+                        SettingsMessages.asChange(whole),
+                        own,
+                        validateOnly -> create.apply(
+                                whole.toBuilder().setValidateOnly(validateOnly).build()),
+                        CreateQueueResponse.getDefaultInstance()));
     }
 
     /// @param alter fails with `UNKNOWN_TOPIC` if the request is valid, but a topic is missing
     CompletableFuture<AlterQueueResponse> alter(
-            AlterQueueRequest request, Supplier<CompletableFuture<AlterQueueResponse>> alter) {
-        return withTopics(request, Optional.empty(), alter, AlterQueueResponse.getDefaultInstance())
-                .thenCompose(done -> keepLetters(request)
-                        .thenApply(warnings ->
-                                done.toBuilder().addAllWarnings(warnings).build()));
+            AlterQueueRequest request, Function<AlterQueueRequest, CompletableFuture<AlterQueueResponse>> alter) {
+        return withTopics(
+                request,
+                Optional.empty(),
+                validateOnly -> alter.apply(
+                        request.toBuilder().setValidateOnly(validateOnly).build()),
+                AlterQueueResponse.getDefaultInstance());
     }
 
     /// Leaves the request as it is if it has chosen, or the queue exists: programs often create theirs at each start.
@@ -107,9 +108,9 @@ final class SafeQueues {
     ///
     /// @param checked the result of a `validate_only` call whose topics could be created
     private <R> CompletableFuture<R> withTopics(
-            AlterQueueRequest change, Optional<String> own, Supplier<CompletableFuture<R>> call, R checked) {
+            AlterQueueRequest change, Optional<String> own, Call<R> call, R checked) {
         var dead = change.getSettings().getDeadTopic();
-        return call.get().exceptionallyCompose(failure -> {
+        return keepingLetters(change, call).exceptionallyCompose(failure -> {
             var missing = SettingsMessages.namedTopics(change).stream()
                     .filter(topic -> topics.image().topic(topic).isEmpty())
                     .toList();
@@ -122,7 +123,8 @@ final class SafeQueues {
                                     ? createDeadTopic(topic, change.getValidateOnly())
                                     : createOwnTopic(topic, change.getValidateOnly()))
                             .toArray(CompletableFuture[]::new))
-                    .thenCompose(_ -> change.getValidateOnly() ? completedFuture(checked) : call.get());
+                    .thenCompose(
+                            _ -> change.getValidateOnly() ? completedFuture(checked) : keepingLetters(change, call));
         });
     }
 
@@ -144,22 +146,24 @@ final class SafeQueues {
                 });
     }
 
-    /// Returns a warning if the letters still expire. The topic may be another team's, which the client may only write.
-    private CompletableFuture<List<String>> keepLetters(AlterQueueRequest change) {
-        var deadTopic = change.getSettings().getDeadTopic();
-        if (change.getValidateOnly()
-                || topics.image()
-                        .topic(deadTopic)
-                        .filter(QueueTopics::mustKeepLetters)
-                        .isEmpty()) {
-            return completedFuture(List.of());
+    /// Ends the expiry of an existing dead topic before the queue uses it, but only for a valid request. The topic may
+    /// be
+    /// another team's, which the client may only write.
+    private <R> CompletableFuture<R> keepingLetters(AlterQueueRequest change, Call<R> call) {
+        var name = change.getSettings().getDeadTopic();
+        if (topics.image().topic(name).filter(QueueTopics::mustKeepLetters).isEmpty()) {
+            return call.run(change.getValidateOnly());
         }
-        return admin.alter(DeadTopics.keepingLetters(deadTopic))
-                .thenApply(_ -> List.<String>of())
-                .exceptionally(failure -> List.of("The letters in topic '%s' expire: %s. To keep them: %s"
-                        .formatted(
-                                deadTopic,
-                                QueueTopics.problem(failure).getMessage(),
-                                ShellCommand.format("weirlog topic alter %s -c retention.ms=-1", deadTopic))));
+        var remedy = ShellCommand.format("weirlog topic alter %s -c retention.ms=-1", name);
+        return call.run(true)
+                .thenCompose(_ -> admin.alter(DeadTopics.keepingLetters(name).setValidateOnly(change.getValidateOnly()))
+                        .exceptionallyCompose(failure -> {
+                            var problem = QueueTopics.problem(failure);
+                            return ProblemException.failed(problem.toBuilder()
+                                    .setMessage("the letters in topic '%s' would expire: %s. Have its owner run: %s"
+                                            .formatted(name, problem.getMessage(), remedy))
+                                    .build());
+                        }))
+                .thenCompose(_ -> call.run(change.getValidateOnly()));
     }
 }

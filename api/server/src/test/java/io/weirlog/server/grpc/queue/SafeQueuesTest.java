@@ -144,6 +144,16 @@ class SafeQueuesTest {
     }
 
     @Test
+    void aRefusedQueueLeavesItsDeadTopicUnchanged() {
+        node.client().admin().createTopic(NewTopic.named("kept"));
+        node.client().queues().create("twice");
+        var request = CreateQueueRequest.newBuilder().setQueue("twice");
+        request.getSettingsBuilder().setDeadTopic("kept");
+        assertThrows(StatusRuntimeException.class, () -> create(request));
+        assertFalse(has("kept", "retention.ms", "-1"));
+    }
+
+    @Test
     void aUserWhoMayNotCreateTheDeadTopicIsRefused() {
         node.client().admin().createTopic(NewTopic.named("anns"));
         var access = node.client().admin().access();
@@ -164,7 +174,12 @@ class SafeQueuesTest {
         assertFalse(exists("anns.dead"));
 
         node.client().admin().createTopic(NewTopic.named("anns.dead"));
-        assertTrue(create(request, token).getFirst().startsWith("The letters in topic 'anns.dead' expire"));
+        refusal = assertThrows(StatusRuntimeException.class, () -> create(request, token));
+        assertEquals(Status.Code.PERMISSION_DENIED, refusal.getStatus().getCode());
+        assertTrue(refusal.toString().contains("the letters in topic 'anns.dead' would expire"), refusal::toString);
+
+        node.client().admin().alterTopic("anns.dead", Map.of("retention.ms", "3600000"), Set.of());
+        assertEquals(List.of(), create(request, token));
         assertEquals(Optional.of("anns.dead"), deadTopic("anns"));
     }
 }
