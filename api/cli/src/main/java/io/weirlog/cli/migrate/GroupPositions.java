@@ -31,7 +31,7 @@ final class GroupPositions {
         NO_PARTITION("an offset for a partition that the topic does not have, which is left out"),
         EARLIEST("-2, which becomes the first offset"),
         NEGATIVE("a negative offset, which is left out: its consumers begin where auto.offset.reset says"),
-        BEYOND_END("an offset beyond the end, which becomes the end"),
+        BEYOND_END("an offset beyond the end, which becomes the first offset"),
         REPEATED("acknowledgements beyond its start offset, so those records are delivered again"),
         LONG_NOTE("metadata of more than " + NOTE_BYTES_MAX + " bytes, which is left out");
 
@@ -100,7 +100,7 @@ final class GroupPositions {
             offset = range.start();
         } else if (offset > range.end()) {
             changes.accept(Change.BEYOND_END);
-            offset = range.end();
+            offset = range.start();
         }
         if (commit.note().getBytes(UTF_8).length > NOTE_BYTES_MAX) {
             changes.accept(Change.LONG_NOTE);

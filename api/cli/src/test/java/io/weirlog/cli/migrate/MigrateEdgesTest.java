@@ -123,11 +123,11 @@ class MigrateEdgesTest {
     }
 
     @Test
-    void anOffsetBeyondTheEndBecomesTheEnd() throws Exception {
+    void anOffsetBeyondTheEndSkipsNothing() throws Exception {
         fill("short");
         commit("far", "short", 50);
         moveSaying("short", "group far has committed an offset beyond the end");
-        assertMoved("far", "short", 3);
+        assertMoved("far", "short", 0);
     }
 
     @Test
