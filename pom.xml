@@ -57,7 +57,7 @@
     <!-- What the console's pages are made of. -->
     <!-- The later webjars up to 10.28.0 let JSON pass for elements (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
-    <!-- CVE-2024-21489 needs options from an attacker. The console's are constants, and its data are numbers. -->
+    <!-- The newest webjar. Its CVE-2024-21489 needs options from an attacker, and the console's are constants. -->
     <uplot.version>1.6.30</uplot.version>
     <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -66,7 +66,7 @@
     <lz4-java.version>1.17.1</lz4-java.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
     <jctools.version>4.0.7</jctools.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- The one that Micrometer asks for. -->
@@ -97,7 +97,7 @@
     <kerby.version>2.1.2</kerby.version>
     <japicmp.version>1.1.0</japicmp.version>
     <!-- The program of docs/guides/client.md#spring-boot. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
 
     <!-- The build. -->
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
