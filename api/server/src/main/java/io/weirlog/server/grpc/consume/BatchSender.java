@@ -5,7 +5,6 @@ import io.weirlog.server.partition.AbortedBatches;
 import io.weirlog.server.partition.PartitionReadResult;
 import io.weirlog.v1.Batch;
 import io.weirlog.v1.ConsumeResponse;
-import io.weirlog.v1.Credit;
 import io.weirlog.v1.EndOfPartition;
 import io.weirlog.v1.Problem;
 import io.weirlog.wire.Framed;
@@ -25,7 +24,7 @@ final class BatchSender {
     private final PartitionReader reader;
     private final Form form;
     private final ConsumeResponses responses;
-    private final Credits credits = new Credits();
+    private final Credits credits;
     private final MessageSizer sizer = new MessageSizer(System.nanoTime());
 
     /// The format in which the client wants its records.
@@ -44,10 +43,12 @@ final class BatchSender {
         this.reader = reader;
         this.form = form;
         this.responses = responses;
+        // Encoded batches are never split.
+        this.credits = new Credits(!form.encoded());
     }
 
-    Optional<Problem> grant(Credit credit) {
-        return credits.grant(credit);
+    Credits credits() {
+        return credits;
     }
 
     boolean hasCredit() {

@@ -134,6 +134,11 @@ final class ConsumeStream implements StreamObserver<ConsumeRequest>, OpenStreams
         }
     }
 
+    /// The same after a short delay.
+    void later(long millis, Runnable task) {
+        var _ = openStreams.later(() -> execute(task), millis);
+    }
+
     private void handle(ConsumeRequest request) {
         var active = delivery;
         if (request.hasInitial()) {

@@ -47,6 +47,9 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     /// A stream that has needed another thread will probably need it again, so it stays there for this many passes.
     private static final int PASSES_AWAY = 16;
 
+    /// A client that grants only a little gets its records this much later.
+    private static final long GATHERING_MILLIS_MAX = 5;
+
     private final Subscriptions subscriptions;
     private final ConsumeStream stream;
     private final ConsumeResponses responses;
@@ -58,6 +61,7 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     private final Map<Integer, Cursor> cursors = new HashMap<>();
     private final ArrayDeque<Cursor> ready = new ArrayDeque<>();
     private int passesAway;
+    private boolean endsGathering;
 
     /// @param remote used to read partitions that other brokers lead; empty disables such reads
     Delivery(
@@ -108,7 +112,17 @@ final class Delivery implements RemoteSources.Listener, AutoCloseable {
     }
 
     Optional<Problem> grant(Credit credit) {
-        return sender.grant(credit);
+        var credits = sender.credits();
+        var problem = credits.grant(credit);
+        if (credits.isGathering() && !endsGathering) {
+            endsGathering = true;
+            stream.later(GATHERING_MILLIS_MAX, () -> {
+                endsGathering = false;
+                credits.stopGathering();
+                pump();
+            });
+        }
+        return problem;
     }
 
     void pause(int assignment) {
