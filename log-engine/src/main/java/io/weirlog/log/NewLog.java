@@ -42,6 +42,9 @@ final class NewLog {
     ///
     /// @param names the files in the directory
     boolean isToBeMade(List<String> names) throws IOException {
+        if (names.contains(LogFileNames.METADATA)) {
+            return false; // The loop would find it too, but only after it has read the first segment.
+        }
         for (var name : names) {
             if ((LogFileNames.isOurs(name) && !isOfUnfinished(name))
                     || LogFileNames.swapRange(name).isPresent()) {

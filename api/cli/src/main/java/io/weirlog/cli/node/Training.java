@@ -2,11 +2,14 @@ package io.weirlog.cli.node;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
 import io.weirlog.cli.record.SendTally;
 import io.weirlog.cli.support.CommandFailed;
 import io.weirlog.client.GroupOptions;
+import io.weirlog.client.JobHandler;
+import io.weirlog.client.JobResult;
 import io.weirlog.client.NewTopic;
 import io.weirlog.client.ProducerOptions;
 import io.weirlog.client.ProducerRecord;
@@ -40,6 +43,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -49,6 +54,8 @@ import java.util.stream.IntStream;
 /// A path that the profiles lack costs a node a second compilation. So the load has small and large batches, lz4
 /// and zstd, unary appends, groups that commit, both durabilities, both protocols, and connections with and without
 /// TLS. It is counted in records and not in seconds, so a busy machine records the same.
+///
+/// The cluster then starts a second time, with logins, because most starts of a node find data.
 final class Training {
     /// The system property that makes `quickstart` train. The launcher also runs older builds, which would refuse an
     /// option.
@@ -64,6 +71,8 @@ final class Training {
     private static final int UNARY_WAVES = 25;
     private static final int UNARY_IN_FLIGHT = 16;
     private static final int RECORDS_PER_COMMIT = 250;
+    private static final String QUEUE = "training-jobs";
+    private static final int PUTS = 10;
 
     private record Load(int records, int recordBytes, int batchBytes, Compression compression) {
         Load with(Compression codec) {
@@ -91,13 +100,49 @@ final class Training {
     void run() throws IOException, NodeStartException, CommandFailed {
         var cluster = DevCluster.open(Files.createDirectories(folder), NODES, 0);
         writeCertificates();
-        var configs = IntStream.rangeClosed(1, NODES).mapToObj(id -> config(cluster, id));
-        try (var nodes = RunningNodes.start(configs.map(LiveConfig::new).toList())) {
+        var token = UUID.randomUUID().toString();
+        Files.writeString(folder.resolve("token"), token);
+        var tls = TlsOptions.trusting(folder.resolve("ca.crt"));
+        try (var nodes = start(cluster, "off")) {
             var client = WeirlogClient.builder().bootstrap(nodes.addresses().split(","));
             load(client, nodes, new Pass("fsync", Compression.LZ4, "classic"));
-            var encrypted = client.tls(TlsOptions.trusting(folder.resolve("ca.crt")));
+            var encrypted = client.tls(tls);
             load(encrypted, nodes, new Pass("page-cache", Compression.ZSTD, "consumer"));
             trainCommands(nodes.addresses());
+            try (var admin = client.build()) {
+                admin.queues().create(QUEUE);
+            }
+            work(client);
+        }
+        try (var nodes = start(cluster, "on")) {
+            var client = WeirlogClient.builder().bootstrap(nodes.addresses().split(","));
+            work(client.tls(tls).token(token));
+        }
+    }
+
+    private RunningNodes start(DevCluster cluster, String authMode) throws NodeStartException {
+        return RunningNodes.start(IntStream.rangeClosed(1, NODES)
+                .mapToObj(id -> new LiveConfig(config(cluster, id, authMode)))
+                .toList());
+    }
+
+    /// Runs a few jobs, of which one comes from a transaction.
+    private static void work(WeirlogClient.Builder builder) throws CommandFailed {
+        var left = new CountDownLatch(PUTS + 1);
+        JobHandler handler = _ -> {
+            left.countDown();
+            return JobResult.done();
+        };
+        try (var client = builder.build();
+                var producer = client.transactions(QUEUE);
+                var _ = client.worker(QUEUE, handler)) {
+            producer.run(transaction -> transaction.send(QUEUE, "key", "job"));
+            for (int i = 0; i < PUTS; i++) {
+                client.queues().put(List.of(ProducerRecord.of(QUEUE, "job")));
+            }
+            if (!Uninterruptibles.awaitUninterruptibly(left, SILENCE_MAX)) {
+                throw new CommandFailed("the worker misses " + left.getCount() + " jobs");
+            }
         }
     }
 
@@ -138,7 +183,7 @@ final class Training {
     }
 
     /// Node 1 connects to the others without TLS. The user's environment variables and config files do not apply.
-    private NodeConfig config(DevCluster cluster, int id) {
+    private NodeConfig config(DevCluster cluster, int id, String authMode) {
         var ports = cluster.ports().get(id - 1);
         var sources = ConfigSources.NONE
                 .withFlag(NodeKeys.NODE_ID, Integer.toString(id))
@@ -153,6 +198,10 @@ final class Training {
                 .withFlag(NodeKeys.HTTP_PORT, "0")
                 .withFlag(NodeKeys.GROUP_INITIAL_REBALANCE_DELAY_MS, "0")
                 .withFlag(StorageKeys.DISK_BALLAST, "0")
+                .withFlag(SecurityKeys.AUTH_MODE, authMode)
+                .withFlag(
+                        SecurityKeys.AUTH_ADMIN_TOKEN_FILE,
+                        folder.resolve("token").toString())
                 .withFlag(SecurityKeys.TLS_MODE, id == 1 ? "allow" : "prefer")
                 .withFlag(SecurityKeys.TLS_CA, folder.resolve("ca.crt").toString())
                 .withFlag(
