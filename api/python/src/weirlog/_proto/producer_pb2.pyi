@@ -17,13 +17,14 @@ class AppendFailure(_message.Message):
     def __init__(self, problem: _Optional[_Union[_common_pb2.Problem, _Mapping]] = ..., outcome: _Optional[_Union[_common_pb2.AppendOutcome, str]] = ...) -> None: ...
 
 class AppendRequest(_message.Message):
-    __slots__ = ["acks", "batch", "compression", "expected_base_offset", "fail_if_any_fails", "imported", "partition", "producer", "records", "routing", "timeout", "topic", "topic_id", "transactional_id"]
+    __slots__ = ["acks", "batch", "compression", "expected_base_offset", "fail_if_any_fails", "imported", "max_partitions", "partition", "producer", "records", "routing", "timeout", "topic", "topic_id", "transactional_id"]
     ACKS_FIELD_NUMBER: _ClassVar[int]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     COMPRESSION_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     FAIL_IF_ANY_FAILS_FIELD_NUMBER: _ClassVar[int]
     IMPORTED_FIELD_NUMBER: _ClassVar[int]
+    MAX_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     PRODUCER_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
@@ -38,6 +39,7 @@ class AppendRequest(_message.Message):
     expected_base_offset: int
     fail_if_any_fails: bool
     imported: bool
+    max_partitions: int
     partition: int
     producer: ProducerSequence
     records: _common_pb2.RecordList
@@ -46,7 +48,7 @@ class AppendRequest(_message.Message):
     topic: str
     topic_id: bytes
     transactional_id: str
-    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., producer: _Optional[_Union[ProducerSequence, _Mapping]] = ..., expected_base_offset: _Optional[int] = ..., compression: _Optional[_Union[_common_pb2.Compression, str]] = ..., imported: bool = ..., fail_if_any_fails: bool = ..., transactional_id: _Optional[str] = ..., records: _Optional[_Union[_common_pb2.RecordList, _Mapping]] = ..., batch: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, topic: _Optional[str] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., producer: _Optional[_Union[ProducerSequence, _Mapping]] = ..., expected_base_offset: _Optional[int] = ..., compression: _Optional[_Union[_common_pb2.Compression, str]] = ..., imported: bool = ..., fail_if_any_fails: bool = ..., transactional_id: _Optional[str] = ..., max_partitions: _Optional[int] = ..., records: _Optional[_Union[_common_pb2.RecordList, _Mapping]] = ..., batch: _Optional[bytes] = ...) -> None: ...
 
 class AppendResponse(_message.Message):
     __slots__ = ["results"]
@@ -117,13 +119,14 @@ class InitProducerResponse(_message.Message):
     def __init__(self, producer_id: _Optional[int] = ..., producer_epoch: _Optional[int] = ...) -> None: ...
 
 class ProduceAppend(_message.Message):
-    __slots__ = ["acks", "batch", "compression", "correlation_id", "expected_base_offset", "imported", "partition", "producer", "records", "routing", "timeout", "topic", "topic_alias", "topic_id", "transactional_id"]
+    __slots__ = ["acks", "batch", "compression", "correlation_id", "expected_base_offset", "imported", "max_partitions", "partition", "producer", "records", "routing", "timeout", "topic", "topic_alias", "topic_id", "transactional_id"]
     ACKS_FIELD_NUMBER: _ClassVar[int]
     BATCH_FIELD_NUMBER: _ClassVar[int]
     COMPRESSION_FIELD_NUMBER: _ClassVar[int]
     CORRELATION_ID_FIELD_NUMBER: _ClassVar[int]
     EXPECTED_BASE_OFFSET_FIELD_NUMBER: _ClassVar[int]
     IMPORTED_FIELD_NUMBER: _ClassVar[int]
+    MAX_PARTITIONS_FIELD_NUMBER: _ClassVar[int]
     PARTITION_FIELD_NUMBER: _ClassVar[int]
     PRODUCER_FIELD_NUMBER: _ClassVar[int]
     RECORDS_FIELD_NUMBER: _ClassVar[int]
@@ -139,6 +142,7 @@ class ProduceAppend(_message.Message):
     correlation_id: int
     expected_base_offset: int
     imported: bool
+    max_partitions: int
     partition: int
     producer: ProducerSequence
     records: _common_pb2.RecordList
@@ -148,7 +152,7 @@ class ProduceAppend(_message.Message):
     topic_alias: int
     topic_id: bytes
     transactional_id: str
-    def __init__(self, correlation_id: _Optional[int] = ..., topic: _Optional[str] = ..., topic_alias: _Optional[int] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., producer: _Optional[_Union[ProducerSequence, _Mapping]] = ..., expected_base_offset: _Optional[int] = ..., compression: _Optional[_Union[_common_pb2.Compression, str]] = ..., imported: bool = ..., transactional_id: _Optional[str] = ..., records: _Optional[_Union[_common_pb2.RecordList, _Mapping]] = ..., batch: _Optional[bytes] = ...) -> None: ...
+    def __init__(self, correlation_id: _Optional[int] = ..., topic: _Optional[str] = ..., topic_alias: _Optional[int] = ..., topic_id: _Optional[bytes] = ..., partition: _Optional[int] = ..., acks: _Optional[_Union[_common_pb2.Acks, str]] = ..., timeout: _Optional[_Union[_duration_pb2.Duration, _Mapping]] = ..., routing: _Optional[_Union[_common_pb2.Routing, str]] = ..., producer: _Optional[_Union[ProducerSequence, _Mapping]] = ..., expected_base_offset: _Optional[int] = ..., compression: _Optional[_Union[_common_pb2.Compression, str]] = ..., imported: bool = ..., transactional_id: _Optional[str] = ..., max_partitions: _Optional[int] = ..., records: _Optional[_Union[_common_pb2.RecordList, _Mapping]] = ..., batch: _Optional[bytes] = ...) -> None: ...
 
 class ProduceInitial(_message.Message):
     __slots__ = ["acks", "client_id", "cluster_id", "grouped", "routing", "timeout"]

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 /// The heap, the open files and the disk space that a log takes, and what it can give back to a full node; see
 /// [LogRoom]. Owner thread only, unless a method says otherwise.
 public final class LogFootprint {
+    /// Begins the name of each limit that keeps a new producer out.
+    public static final String PRODUCERS_LIMIT = "producers ";
+
     private static final Logger LOG = LoggerFactory.getLogger(LogFootprint.class);
     private static final int SYNC_BYTES_MAX = 1 << 20;
     /// Even an empty log has files, and the quota on partitions bounds those.
@@ -107,7 +110,7 @@ public final class LogFootprint {
         var header = RecordBatch.of(batch);
         return admission.activates(header)
                         && !LogRoom.isInternal(context.identity().topic())
-                ? producers.limit(header, admission).map(limit -> "producers (" + limit + ")")
+                ? producers.limit(header, admission).map(limit -> PRODUCERS_LIMIT + "(" + limit + ")")
                 : Optional.empty();
     }
 

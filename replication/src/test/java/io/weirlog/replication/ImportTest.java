@@ -50,7 +50,7 @@ class ImportTest extends ThreeBrokers {
                         result::complete,
                         Optional.empty(),
                         false,
-                        Optional.empty()));
+                        Optional::empty));
         return result;
     }
 

@@ -76,7 +76,7 @@ class PartitionTransactionsTest {
                                 result::complete,
                                 Optional.of(new InTransaction.Part(this::ask)),
                                 false,
-                                Optional.empty()));
+                                Optional::empty));
         return result;
     }
 

@@ -134,7 +134,7 @@ class SkippedOffsetsTest extends DamagedReplicas {
                 result::complete,
                 Optional.of(part),
                 false,
-                Optional.empty());
+                Optional::empty);
         broker(ONE).append(ID, command);
         result.get();
         batchBytes = segment(ONE).length;

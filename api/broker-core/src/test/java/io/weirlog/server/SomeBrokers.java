@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -138,6 +139,16 @@ public final class SomeBrokers {
             long deadlineNanos,
             Optional<ClientIdentity> peer) {
         return new BatchAppend(
-                id, batch, Acks.ALL, expected, false, deadlineNanos, peer, Optional.empty(), false, false);
+                id,
+                batch,
+                Acks.ALL,
+                expected,
+                OptionalInt.empty(),
+                false,
+                deadlineNanos,
+                peer,
+                Optional.empty(),
+                false,
+                false);
     }
 }

@@ -83,7 +83,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                         partition,
                         transaction.rises)),
                 false,
-                Optional.empty());
+                Optional::empty);
     }
 
     private CompletableFuture<Result<Boolean>> judge(SimLife life, AppendResult result) {

@@ -8,6 +8,7 @@ import io.weirlog.log.SequenceCheckResult;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 ///     an [AppendProgress] is also notified of the write
 /// @param transaction empty if the batch is not transactional
 /// @param startsAnywhere whether a producer that the partition does not know may begin at any sequence, as in Kafka
-/// @param obstacle a reason to refuse the batch, unless the log has it already
+/// @param obstacle a reason to refuse the batch, unless the log has it already; asked in the partition's turn
 public record AppendCommand(
         ReceivedPayload batch,
         int offsetCount,
@@ -35,7 +36,7 @@ public record AppendCommand(
         Consumer<AppendResult> completion,
         Optional<InTransaction> transaction,
         boolean startsAnywhere,
-        Optional<AppendRefusal> obstacle) {
+        Supplier<Optional<AppendRefusal>> obstacle) {
     private static final Logger LOG = LoggerFactory.getLogger(AppendCommand.class);
 
     public AppendCommand {
@@ -62,7 +63,7 @@ public record AppendCommand(
                 completion,
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional::empty);
     }
 
     /// Returns a copy that skips the transaction check, because its transaction is confirmed to be open.

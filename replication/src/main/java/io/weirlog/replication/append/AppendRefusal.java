@@ -74,6 +74,9 @@ public sealed interface AppendRefusal {
     /// The metadata have no such partition, or not any more.
     record UnknownPartition() implements ByBroker {}
 
+    /// The topic has more partitions than the writer knew of when it chose this one.
+    record MorePartitions(int count) implements ByBroker {}
+
     /// The disk under the partition has no more than `disk.reserve` left.
     record DiskFull(long reserveBytes) implements ByBroker {}
 

@@ -35,7 +35,7 @@ public final class MarkerAppend implements InTransaction, Consumer<AppendResult>
                 this,
                 Optional.of(this),
                 false,
-                Optional.empty());
+                Optional::empty);
     }
 
     public CompletableFuture<MarkerAppendResult> outcome() {

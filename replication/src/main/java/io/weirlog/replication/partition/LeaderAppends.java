@@ -144,8 +144,9 @@ final class LeaderAppends {
                     .<AppendRefusal>map(AppendRefusal.Closed::new)
                     .orElseGet(AppendRefusal.Importing::new));
         }
-        if (command.obstacle().isPresent()) {
-            return command.obstacle();
+        var ofBroker = command.obstacle().get();
+        if (ofBroker.isPresent()) {
+            return ofBroker;
         }
         if (config.paused()) {
             return Optional.of(new AppendRefusal.Paused());

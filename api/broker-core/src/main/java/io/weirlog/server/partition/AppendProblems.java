@@ -83,6 +83,11 @@ public final class AppendProblems {
             case AppendRefusal.Transactional() -> ServerProblems.transactionalBatch();
             case AppendRefusal.InternalTopic() -> ServerProblems.internalTopic(topic);
             case AppendRefusal.UnknownPartition() -> topics.notLeader(topic, id);
+            case AppendRefusal.MorePartitions(var count) ->
+                Problems.problem(
+                        Status.Code.INVALID_ARGUMENT,
+                        ErrorReason.ERROR_REASON_INVALID_PARTITION_COUNT,
+                        "topic '" + topic + "' has " + count + " partitions, which is more than `max_partitions`");
             case AppendRefusal.DiskFull(var reserveBytes) ->
                 ServerProblems.diskFull(topic, id.partition(), reserveBytes);
             case AppendRefusal.QuotaFull(var pattern, var usedBytes, var maxBytes) ->

@@ -6,11 +6,13 @@ import io.weirlog.replication.append.Acks;
 import io.weirlog.server.request.ClientIdentity;
 import io.weirlog.wire.ReceivedPayload;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// An encoded record batch that a client wants appended. Nothing in it has been checked.
 ///
 /// @param batch exactly one batch, in memory that may be written to; [BatchAppends] takes it over and closes it
 /// @param expectedBaseOffset if present, append only if the log ends there
+/// @param partitionsMax if present, append only if the topic has no more partitions
 /// @param imported whether the batch keeps the offsets that it had in another log, from `expectedBaseOffset` on
 /// @param deadlineNanos on the clock of [System#nanoTime]: when to answer at the latest
 /// @param peer the client whose share of the request memory is charged; empty if none is
@@ -22,6 +24,7 @@ public record BatchAppend(
         ReceivedPayload batch,
         Acks acks,
         Optional<Offset> expectedBaseOffset,
+        OptionalInt partitionsMax,
         boolean imported,
         long deadlineNanos,
         Optional<ClientIdentity> peer,
@@ -34,6 +37,7 @@ public record BatchAppend(
                 newBatch,
                 acks,
                 expectedBaseOffset,
+                partitionsMax,
                 imported,
                 deadlineNanos,
                 peer,
@@ -48,6 +52,7 @@ public record BatchAppend(
                 batch,
                 acks,
                 expectedBaseOffset,
+                partitionsMax,
                 imported,
                 newDeadlineNanos,
                 peer,

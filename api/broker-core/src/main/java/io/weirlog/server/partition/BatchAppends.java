@@ -10,6 +10,7 @@ import io.weirlog.log.TimestampBounds;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.core.Feature;
+import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.CopiedMarker;
@@ -338,7 +339,25 @@ public final class BatchAppends {
                         }),
                         TransactionGate.of(append, transactions, exclusiveTransactions),
                         append.startsAnywhere(),
-                        obstacle));
+                        () -> obstacle.or(() -> growth(append))));
+    }
+
+    /// Runs in the partition's turn, so that a late attempt cannot pass after its repetition has been refused. A leader
+    /// that has been replaced gives no verdict, because its successor may have the batch.
+    private Optional<AppendRefusal> growth(BatchAppend append) {
+        if (append.partitionsMax().isEmpty()) {
+            return Optional.empty();
+        }
+        var id = append.id();
+        var topic = metadata.image().topic(id.topicId());
+        int count = topic.map(found -> found.partitions().size()).orElse(0);
+        if (count <= append.partitionsMax().getAsInt()) {
+            return Optional.empty();
+        }
+        var epoch = topic.flatMap(found -> found.partition(id.partition())).map(PartitionImage::leaderEpoch);
+        boolean leads = partitions.view(id).orElse(null) instanceof PartitionView.Leading view
+                && epoch.equals(Optional.of(view.epoch()));
+        return Optional.of(leads ? new AppendRefusal.MorePartitions(count) : new AppendRefusal.NotLeader());
     }
 
     /// A log knows the owner of a producer only by the mark in its id.

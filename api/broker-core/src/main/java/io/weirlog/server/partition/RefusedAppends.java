@@ -49,15 +49,14 @@ public final class RefusedAppends {
     }
 
     /// "Not leader" and "unknown partition" do not count, because the client simply redirects or gives up.
-    /// Nor do "sealed", which is the answer that a mirror waits for, and the answer to a probe.
+    /// Nor do "sealed", which a mirror waits for, and "more partitions", after which a writer chooses again.
     private static boolean isRefusal(AppendResult outcome) {
         return switch (outcome) {
             case AppendResult.InLog _ -> false;
-            case AppendResult.NotAppended(AppendRefusal.UnexpectedOffset(var expected, var _)) ->
-                expected.value() != Long.MAX_VALUE;
             case AppendResult.NotAppended(var refusal) ->
                 !(refusal instanceof AppendRefusal.NotLeader
                         || refusal instanceof AppendRefusal.UnknownPartition
+                        || refusal instanceof AppendRefusal.MorePartitions
                         || refusal instanceof AppendRefusal.Sealed);
             case AppendResult.Unknown _ -> true;
         };

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -159,6 +160,7 @@ class SchemaGateTest {
                 Payload.of(batch.build()),
                 Acks.ALL,
                 Optional.empty(),
+                OptionalInt.empty(),
                 false,
                 deadline(),
                 Optional.empty(),

@@ -187,7 +187,7 @@ final class EpochLog {
                         this::appended,
                         Optional.empty(),
                         false,
-                        Optional.empty()));
+                        Optional::empty));
     }
 
     /// Runs on any thread. A success needs no turn.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weirlog.common.TopicPartition;
 import io.weirlog.internal.v1.WriteTicket;
+import io.weirlog.log.LogFootprint;
 import io.weirlog.metadata.core.Feature;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.server.Uuids;
@@ -32,12 +33,20 @@ import java.util.stream.IntStream;
 /// Stores a Write or Put that has a ticket with one idempotent append, and issues the next ticket (ADR 194).
 ///
 /// The request and its ticket alone decide between that append and a transaction, and choose the partition. So a
-/// repetition finds its first attempt at any broker. **Later versions must decide in the same way.** A broker whose
-/// metadata speak against that choice refuses the ticket, but only once the partition's leader has denied that it has
-/// the records: a proxy may repeat a call without saying so.
+/// repetition finds its first attempt at any broker. **Later versions must decide in the same way.** Only the
+/// partition's leader makes a broker refuse a ticket, after it has looked for the records: a proxy may repeat a call
+/// without saying so.
 public final class Tickets {
     /// The most that a record grows when it is encoded into a batch.
     private static final long RECORD_OVERHEAD_BYTES = 32;
+
+    private static final Set<ErrorReason> TOO_LARGE =
+            Set.of(ErrorReason.ERROR_REASON_BATCH_TOO_LARGE, ErrorReason.ERROR_REASON_RECORD_TOO_LARGE);
+    private static final Set<ErrorReason> OUTDATED = Set.of(
+            ErrorReason.ERROR_REASON_TOPIC_ID_MISMATCH,
+            ErrorReason.ERROR_REASON_INVALID_PARTITION_COUNT,
+            ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE,
+            ErrorReason.ERROR_REASON_PRODUCER_FENCED);
 
     private final TopicLookup topics;
     private final TopicSettings settings;
@@ -65,7 +74,7 @@ public final class Tickets {
         var ticket = read(request.ticket());
         var part = ticket.flatMap(given -> onlyPart(request.records(), given));
         part.ifPresent(_ -> begun.run());
-        return part.map(only -> append(request, ticket.orElseThrow(), only, topic))
+        return part.map(only -> append(request, ticket.orElseThrow(), only))
                 .orElseGet(transaction)
                 .thenApply(response -> response.getTicketRefused()
                         ? response
@@ -97,40 +106,23 @@ public final class Tickets {
                         .map(id -> new WritePlan.Part(id, records.getTopic(), records.getCompression(), list));
     }
 
-    private CompletableFuture<WriteResponse> append(
-            Request request, WriteTicket ticket, WritePlan.Part part, TopicImage topic) {
-        boolean isCurrent = topic.id().equals(part.id().topicId())
-                && ticket.getPartitions() == topic.partitions().size()
-                && ticket.getBytesMax() <= bytesMax(topic);
+    private CompletableFuture<WriteResponse> append(Request request, WriteTicket ticket, WritePlan.Part part) {
+        var append = numbered(request, part, ticket.getProducer(), ticket.getEpoch());
         if (request.inDoubt()) {
-            return store(request, ticket, part).exceptionallyCompose(failure -> unknown(problemOf(failure)));
+            return logs.append(append.build())
+                    .thenApply(part::written)
+                    .exceptionallyCompose(failure -> unknown(problemOf(failure)));
         }
-        if (!isCurrent) {
-            return refuseUnlessStored(request, ticket, part);
-        }
-        return store(request, ticket, part).exceptionallyCompose(failure -> {
-            var problem = problemOf(failure);
-            // The leader may know of a lowered limit before this broker does.
-            return problem.getReason() == ErrorReason.ERROR_REASON_BATCH_TOO_LARGE
-                    ? refuseUnlessStored(request, ticket, part)
-                    : needsTransaction(problem) ? refused() : ProblemException.failed(problem);
-        });
-    }
-
-    private CompletableFuture<WriteResponse> store(Request request, WriteTicket ticket, WritePlan.Part part) {
-        return logs.append(numbered(request, part, ticket.getProducer(), ticket.getEpoch())
-                        .build())
-                .thenApply(part::written);
-    }
-
-    private CompletableFuture<WriteResponse> refuseUnlessStored(
-            Request request, WriteTicket ticket, WritePlan.Part part) {
-        return isStored(request, ticket, part)
-                .thenCompose(isStored -> isStored
-                        ? store(request, ticket, part)
-                                .exceptionallyCompose(failure ->
-                                        needsTransaction(problemOf(failure)) ? refused() : unknown(problemOf(failure)))
-                        : refused());
+        return logs.append(append.setMaxPartitions(ticket.getPartitions()).build())
+                .thenApply(part::written)
+                .exceptionallyCompose(failure -> {
+                    var problem = problemOf(failure);
+                    if (TOO_LARGE.contains(problem.getReason())) {
+                        return isStored(request, ticket, part)
+                                .thenCompose(isStored -> isStored ? unknown(problem) : refused());
+                    }
+                    return needsTransaction(problem) ? refused() : ProblemException.failed(problem);
+                });
     }
 
     /// Each ticket has an epoch of its own, so each batch has the sequence 0, whichever partitions had the others.
@@ -139,32 +131,25 @@ public final class Tickets {
                 .setProducer(ProducerSequence.newBuilder().setClientId(producer).setProducerEpoch(epoch));
     }
 
-    /// Asks the leader with an append that cannot succeed. Its epoch is fenced if the ticket's batch is there. It has
-    /// only one record, because the topic's limit may have fallen.
+    /// A batch above a lowered limit never reaches the partition. So this asks the leader with one record, in an append
+    /// that cannot succeed. Its epoch is fenced if the ticket's batch is there.
     private CompletableFuture<Boolean> isStored(Request request, WriteTicket ticket, WritePlan.Part part) {
-        var probe = numbered(request, part, ticket.getProducer(), ticket.getEpoch() - 1)
-                .setRecords(RecordList.newBuilder().addRecords(part.records().getRecords(0)))
-                .setExpectedBaseOffset(Long.MAX_VALUE);
-        return logs.append(probe.build()).thenApply(_ -> true).exceptionallyCompose(failure -> {
+        var probe = numbered(request, part.slice(0, 1), ticket.getProducer(), ticket.getEpoch() - 1)
+                .setMaxPartitions(0);
+        return logs.append(probe.build()).thenApply(_ -> false).exceptionallyCompose(failure -> {
             var problem = problemOf(failure);
-            return switch (problem.getReason()) {
-                case ERROR_REASON_PRODUCER_FENCED -> CompletableFuture.completedFuture(true);
-                case ERROR_REASON_UNEXPECTED_OFFSET, ERROR_REASON_TOPIC_ID_MISMATCH ->
-                    CompletableFuture.completedFuture(false);
-                default ->
-                    needsTransaction(problem)
-                            ? CompletableFuture.completedFuture(false)
-                            : ProblemException.failed(problem);
-            };
+            return needsTransaction(problem)
+                    ? CompletableFuture.completedFuture(problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED)
+                    : ProblemException.failed(problem);
         });
     }
 
-    /// Whether the leader has looked for the batch in vain, and would take it in a transaction. It may have no room for
-    /// the producer. Or another request has used the ticket, as when two processes resume from one memory snapshot.
+    /// Whether the batch is not stored, and a transaction would take it. The topic may have changed, or the partition
+    /// may have no room for the producer. Or another request has used the ticket, as when two processes resume from
+    /// one memory snapshot.
     private static boolean needsTransaction(Problem problem) {
-        return problem.getReason() == ErrorReason.ERROR_REASON_OUT_OF_ORDER_SEQUENCE
-                || problem.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
-                || problem.getMetadataOrDefault("limit", "").startsWith("producers ");
+        return OUTDATED.contains(problem.getReason())
+                || problem.getMetadataOrDefault("limit", "").startsWith(LogFootprint.PRODUCERS_LIMIT);
     }
 
     private Problem problemOf(Throwable failure) {

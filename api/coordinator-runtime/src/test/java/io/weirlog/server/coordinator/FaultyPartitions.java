@@ -77,7 +77,7 @@ public final class FaultyPartitions implements CoordinatorPartitions {
                         result -> command.completion().accept(isLost ? forgotten : result),
                         Optional.empty(),
                         false,
-                        Optional.empty()));
+                        Optional::empty));
     }
 
     @Override

@@ -182,7 +182,7 @@ public final class KafkaErrors {
             // Producers show this fatal error's message. A retriable error would surface only as a timeout.
             case AppendRefusal.QuotaFull _ -> Errors.POLICY_VIOLATION;
             case AppendRefusal.Failed() -> Errors.UNKNOWN_SERVER_ERROR;
-            case AppendRefusal.UnexpectedOffset _ -> Errors.INVALID_REQUEST;
+            case AppendRefusal.UnexpectedOffset _, AppendRefusal.MorePartitions _ -> Errors.INVALID_REQUEST;
             case AppendRefusal.Importing _,
                     AppendRefusal.Closed _,
                     AppendRefusal.Sealed _,

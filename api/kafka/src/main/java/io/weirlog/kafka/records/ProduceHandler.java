@@ -23,6 +23,7 @@ import io.weirlog.server.partition.BatchAppends;
 import io.weirlog.wire.ReceivedPayload;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -279,6 +280,7 @@ public final class ProduceHandler extends BrokerHandler<ProduceRequestData, Prod
                         payload,
                         options.acks(),
                         Optional.empty(),
+                        OptionalInt.empty(),
                         false,
                         options.deadlineNanos(),
                         Optional.of(context.client()),

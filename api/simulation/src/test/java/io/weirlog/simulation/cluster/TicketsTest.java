@@ -121,6 +121,29 @@ class TicketsTest {
         assertEquals(List.of("next"), other.committedValues(TOPIC, 1));
     }
 
+    /// A proxy has repeated the call, and the client has fallen back to a transaction.
+    @Test
+    void aStalledAttemptIsRefusedAsItsRepetitionWas() {
+        var cluster = new VirtualCluster(3, 1).startAll();
+        cluster.createTopic(TOPIC, 3);
+        var leader = cluster.node(2);
+        int partition = leader.describe(TOPIC).getPartitionsList().stream()
+                .filter(described -> described.getLeader().getBrokerId() == 2)
+                .findFirst()
+                .orElseThrow()
+                .getPartition();
+        var request = request(
+                "once", write(leader, request("first", ByteString.EMPTY)).getTicket());
+        request.getRecordsBuilder(0).setPartition(partition);
+        cluster.cut(3, 1);
+        var more = CreatePartitionsRequest.newBuilder().setName(TOPIC).setPartitions(4);
+        Thread.startVirtualThread(() -> leader.admin().createPartitions(more.build()));
+        cluster.runFor(Duration.ofMillis(200));
+
+        assertTrue(write(leader, request).getTicketRefused());
+        assertTrue(write(cluster.node(3), request).getTicketRefused(), "by a broker that knows of three partitions");
+    }
+
     @Test
     void aRepetitionKeepsItsTicketWhileThePartitionTakesNoRecords() {
         var cluster = VirtualCluster.ofThree(TOPIC, 1);

@@ -39,6 +39,7 @@ record ClientAppend(
         Acks acks,
         Duration timeout,
         OptionalLong expectedBaseOffset,
+        OptionalInt partitionsMax,
         boolean imported,
         Compression compression,
         Routing routing,
@@ -60,6 +61,7 @@ record ClientAppend(
                 request.hasExpectedBaseOffset()
                         ? OptionalLong.of(request.getExpectedBaseOffset())
                         : OptionalLong.empty(),
+                request.hasMaxPartitions() ? OptionalInt.of(request.getMaxPartitions()) : OptionalInt.empty(),
                 request.getImported(),
                 request.getCompression(),
                 request.getRouting(),
@@ -81,6 +83,7 @@ record ClientAppend(
                 request.hasExpectedBaseOffset()
                         ? OptionalLong.of(request.getExpectedBaseOffset())
                         : OptionalLong.empty(),
+                request.hasMaxPartitions() ? OptionalInt.of(request.getMaxPartitions()) : OptionalInt.empty(),
                 request.getImported(),
                 request.getCompression(),
                 request.getRouting() == Routing.ROUTING_UNSPECIFIED ? defaults.getRouting() : request.getRouting(),
@@ -160,6 +163,7 @@ record ClientAppend(
                 expectedBaseOffset.isPresent()
                         ? Optional.of(new Offset(expectedBaseOffset.getAsLong()))
                         : Optional.empty(),
+                partitionsMax,
                 imported,
                 System.nanoTime() + (timeoutNanos == 0 ? DEFAULT_TIMEOUT_NANOS : timeoutNanos),
                 peer,

@@ -147,6 +147,7 @@ final class ProduceLink implements StreamObserver<ProduceResponse> {
                         .setSeconds(leftNanos / 1_000_000_000)
                         .setNanos((int) (leftNanos % 1_000_000_000)));
         append.expectedBaseOffset().ifPresent(expected -> request.setExpectedBaseOffset(expected.value()));
+        append.partitionsMax().ifPresent(request::setMaxPartitions);
         append.transactionalId().ifPresent(request::setTransactionalId);
         var bytes = append.batch().share();
         dependencies.relay().passedOn(rpc, bytes.length());
