@@ -17,6 +17,7 @@ import io.weirlog.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -230,7 +231,16 @@ final class MovedTopic {
         if (!isUnrecorded(group)) {
             return Map.of();
         }
-        var missing = GroupPositions.of(group, Map.of(copy.name(), shared), (_, note) -> topic.note(note));
+        var ranges = new TreeMap<>(topic.plan().ranges());
+        ranges.keySet().retainAll(shared.keySet());
+        var missing = GroupPositions.of(group, Map.of(copy.name(), ranges), (_, note) -> topic.note(note));
+        // The group may have read what Kafka has received since the move.
+        missing.replaceAll((partition, position) -> new GroupPosition(
+                Math.min(
+                        position.nextOffset(),
+                        Objects.requireNonNull(shared.get(partition.partition()))
+                                .end()),
+                position.note()));
         for (var present : new TreeMap<>(groups.positions(group)).entrySet()) {
             var inKafka = missing.remove(present.getKey());
             var range = shared.get(present.getKey().partition());

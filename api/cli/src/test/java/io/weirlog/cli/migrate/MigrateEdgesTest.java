@@ -131,6 +131,16 @@ class MigrateEdgesTest {
     }
 
     @Test
+    void aLateGroupThatHasReadBeyondTheMoveBeginsAtItsEnd() throws Exception {
+        fill("late");
+        moveSaying("late");
+        source.append("late", 0, "d");
+        commit("behind", "late", 4);
+        migrate(1, "late", "--finish");
+        assertMoved("behind", "late", 3);
+    }
+
+    @Test
     void negativeOffsetsKeepTheirMeaning() throws Exception {
         fill("reset");
         source.client().admin().deleteRecords(Map.of(new PartitionRef("reset", 0), 1L));
