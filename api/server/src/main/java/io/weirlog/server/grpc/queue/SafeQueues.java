@@ -118,11 +118,12 @@ final class SafeQueues {
                     || !Stream.concat(own.stream(), Stream.of(dead)).toList().containsAll(missing)) {
                 return failedFuture(failure);
             }
-            return CompletableFuture.allOf(missing.stream()
+            return keepLetters(dead, true)
+                    .thenCompose(_ -> CompletableFuture.allOf(missing.stream()
                             .map(topic -> topic.equals(dead)
                                     ? createDeadTopic(topic, change.getValidateOnly())
                                     : createOwnTopic(topic, change.getValidateOnly()))
-                            .toArray(CompletableFuture[]::new))
+                            .toArray(CompletableFuture[]::new)))
                     .thenCompose(
                             _ -> change.getValidateOnly() ? completedFuture(checked) : keepingLetters(change, call));
         });
@@ -146,24 +147,38 @@ final class SafeQueues {
                 });
     }
 
-    /// Ends the expiry of an existing dead topic before the queue uses it, but only for a valid request. The topic may
-    /// be
-    /// another team's, which the client may only write.
+    /// Ends the expiry of an existing dead topic before the queue uses it, but only for a valid request.
     private <R> CompletableFuture<R> keepingLetters(AlterQueueRequest change, Call<R> call) {
         var name = change.getSettings().getDeadTopic();
-        if (topics.image().topic(name).filter(QueueTopics::mustKeepLetters).isEmpty()) {
-            return call.run(change.getValidateOnly());
+        boolean validateOnly = change.getValidateOnly();
+        if (name.isEmpty()) {
+            return call.run(validateOnly);
+        }
+        return topics.newest()
+                .thenCompose(_ -> lettersExpire(name)
+                        ? call.run(true).thenCompose(_ -> keepLetters(name, validateOnly))
+                        : completedFuture(null))
+                .thenCompose(_ -> call.run(validateOnly));
+    }
+
+    private boolean lettersExpire(String name) {
+        return topics.image().topic(name).filter(QueueTopics::mustKeepLetters).isPresent();
+    }
+
+    /// The topic may be another team's, which the client may only write.
+    private CompletableFuture<Void> keepLetters(String name, boolean validateOnly) {
+        if (!lettersExpire(name)) {
+            return completedFuture(null);
         }
         var remedy = ShellCommand.format("weirlog topic alter %s -c retention.ms=-1", name);
-        return call.run(true)
-                .thenCompose(_ -> admin.alter(DeadTopics.keepingLetters(name).setValidateOnly(change.getValidateOnly()))
-                        .exceptionallyCompose(failure -> {
-                            var problem = QueueTopics.problem(failure);
-                            return ProblemException.failed(problem.toBuilder()
-                                    .setMessage("the letters in topic '%s' would expire: %s. Have its owner run: %s"
-                                            .formatted(name, problem.getMessage(), remedy))
-                                    .build());
-                        }))
-                .thenCompose(_ -> call.run(change.getValidateOnly()));
+        return admin.alter(DeadTopics.keepingLetters(name).setValidateOnly(validateOnly))
+                .thenAccept(_ -> {})
+                .exceptionallyCompose(failure -> {
+                    var problem = QueueTopics.problem(failure);
+                    return ProblemException.failed(problem.toBuilder()
+                            .setMessage("the letters in topic '%s' would expire: %s. Have its owner run: %s"
+                                    .formatted(name, problem.getMessage(), remedy))
+                            .build());
+                });
     }
 }

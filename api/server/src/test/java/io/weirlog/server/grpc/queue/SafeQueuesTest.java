@@ -178,6 +178,9 @@ class SafeQueuesTest {
         assertEquals(Status.Code.PERMISSION_DENIED, refusal.getStatus().getCode());
         assertTrue(refusal.toString().contains("the letters in topic 'anns.dead' would expire"), refusal::toString);
 
+        var checked = request.clone().setValidateOnly(true);
+        assertThrows(StatusRuntimeException.class, () -> create(checked, token));
+
         node.client().admin().alterTopic("anns.dead", Map.of("retention.ms", "3600000"), Set.of());
         assertEquals(List.of(), create(request, token));
         assertEquals(Optional.of("anns.dead"), deadTopic("anns"));
