@@ -13,13 +13,15 @@ import java.util.TreeMap;
 
 /// Divides the deleted topics whose delayed records only the trash could bring back. Pure.
 ///
-/// Such records count for no quota, so each broker bounds those in the steps that it leads by its free disk space,
-/// which
-/// their moves need. The latest deletions get the room first.
+/// Such records count for no quota, so each broker bounds those in the steps that it leads by its free disk space. The
+/// latest deletions get the room first.
 ///
 /// @param hidden their records count as dropped, but stay while the topic can be restored
 /// @param evicted their records are treated as in a cluster without a trash
 record TrashedJobs(Set<TopicId> hidden, Set<TopicId> evicted) {
+    /// Each broker also has replicas of the steps that others lead.
+    private static final int REPLICAS = 3;
+
     /// A disk that is full for a moment should not cost a few jobs.
     static final long BYTES_MIN = 16 << 20;
 
@@ -32,7 +34,7 @@ record TrashedJobs(Set<TopicId> hidden, Set<TopicId> evicted) {
                     .forEach(count -> bytes.merge(count.topicId(), count.bytes(), Long::sum));
         }
         var jobs = new TrashedJobs(new HashSet<>(), new HashSet<>());
-        long room = Math.max(BYTES_MIN, freeBytes);
+        long room = Math.max(BYTES_MIN, freeBytes / REPLICAS);
         for (var topic : bytes.entrySet().stream()
                 .sorted(Comparator.comparingLong(one -> -deletionIndex(image, one.getKey())))
                 .toList()) {

@@ -45,9 +45,9 @@ class TrashedJobsTest {
     }
 
     @Test
-    void theLatestDeletionsGetAsMuchAsIsFree() {
-        assertEquals(new TrashedJobs(Set.of(id(0), id(1)), Set.of()), TrashedJobs.of(image(5), COUNTS, 2 * BYTES_MIN));
-        for (long freeBytes : List.of(2 * BYTES_MIN - 1, 0L)) {
+    void theLatestDeletionsGetAThirdOfTheFreeSpace() {
+        assertEquals(new TrashedJobs(Set.of(id(0), id(1)), Set.of()), TrashedJobs.of(image(5), COUNTS, 6 * BYTES_MIN));
+        for (long freeBytes : List.of(6 * BYTES_MIN - 1, 0L)) {
             assertEquals(new TrashedJobs(Set.of(id(1)), Set.of(id(0))), TrashedJobs.of(image(5), COUNTS, freeBytes));
         }
     }
