@@ -386,6 +386,7 @@ final class SimProducers {
                         AppendRefusal.Importing _,
                         AppendRefusal.Closed _,
                         AppendRefusal.Sealed _,
+                        AppendRefusal.MorePartitions _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutsideTransaction _,
                         AppendRefusal.TransactionNotOpen _,

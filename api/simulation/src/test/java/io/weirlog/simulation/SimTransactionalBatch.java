@@ -141,6 +141,7 @@ final class SimTransactionalBatch extends SimStep<Boolean> {
                     AppendRefusal.Importing _,
                     AppendRefusal.Closed _,
                     AppendRefusal.Sealed _,
+                    AppendRefusal.MorePartitions _,
                     AppendRefusal.NotImporting _,
                     AppendRefusal.TransactionNotOpen _ -> true;
         };

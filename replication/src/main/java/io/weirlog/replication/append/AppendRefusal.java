@@ -12,6 +12,9 @@ public sealed interface AppendRefusal {
     /// The log does not end where the writer expected; or it has something else where an imported batch belongs.
     record UnexpectedOffset(Offset expected, Offset logEndOffset) implements AppendRefusal {}
 
+    /// The log lacks the batch, and the topic has more partitions than the writer knew of when it chose this one.
+    record MorePartitions(int count) implements AppendRefusal {}
+
     /// The topic takes imported batches only, as long as it is `importing`.
     record Importing() implements AppendRefusal {}
 
@@ -73,9 +76,6 @@ public sealed interface AppendRefusal {
 
     /// The metadata have no such partition, or not any more.
     record UnknownPartition() implements ByBroker {}
-
-    /// The topic has more partitions than the writer knew of when it chose this one.
-    record MorePartitions(int count) implements ByBroker {}
 
     /// The disk under the partition has no more than `disk.reserve` left.
     record DiskFull(long reserveBytes) implements ByBroker {}

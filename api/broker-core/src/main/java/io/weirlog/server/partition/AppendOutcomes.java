@@ -56,6 +56,7 @@ final class AppendOutcomes {
     private static boolean judgesLog(AppendRefusal refusal) {
         return switch (refusal) {
             case AppendRefusal.UnexpectedOffset _,
+                    AppendRefusal.MorePartitions _,
                     AppendRefusal.Sealed _,
                     AppendRefusal.OutOfOrderSequence _,
                     AppendRefusal.UnknownProducer _,

@@ -10,7 +10,6 @@ import io.weirlog.log.TimestampBounds;
 import io.weirlog.memory.HeapAccount;
 import io.weirlog.metadata.MetadataFeed;
 import io.weirlog.metadata.core.Feature;
-import io.weirlog.metadata.image.PartitionImage;
 import io.weirlog.metadata.image.TopicImage;
 import io.weirlog.record.BatchFormat;
 import io.weirlog.record.CopiedMarker;
@@ -342,22 +341,19 @@ public final class BatchAppends {
                         () -> obstacle.or(() -> growth(append))));
     }
 
-    /// Runs in the partition's turn, so that a late attempt cannot pass after its repetition has been refused. A leader
-    /// that has been replaced gives no verdict, because its successor may have the batch.
+    /// Runs in the partition's turn, so that a late attempt cannot pass after its repetition has been refused.
     private Optional<AppendRefusal> growth(BatchAppend append) {
         if (append.partitionsMax().isEmpty()) {
             return Optional.empty();
         }
-        var id = append.id();
-        var topic = metadata.image().topic(id.topicId());
-        int count = topic.map(found -> found.partitions().size()).orElse(0);
-        if (count <= append.partitionsMax().getAsInt()) {
-            return Optional.empty();
+        var topic = metadata.image().topic(append.id().topicId());
+        if (topic.isEmpty()) {
+            return Optional.of(new AppendRefusal.UnknownPartition());
         }
-        var epoch = topic.flatMap(found -> found.partition(id.partition())).map(PartitionImage::leaderEpoch);
-        boolean leads = partitions.view(id).orElse(null) instanceof PartitionView.Leading view
-                && epoch.equals(Optional.of(view.epoch()));
-        return Optional.of(leads ? new AppendRefusal.MorePartitions(count) : new AppendRefusal.NotLeader());
+        int count = topic.get().partitions().size();
+        return count > append.partitionsMax().getAsInt()
+                ? Optional.of(new AppendRefusal.MorePartitions(count))
+                : Optional.empty();
     }
 
     /// A log knows the owner of a producer only by the mark in its id.

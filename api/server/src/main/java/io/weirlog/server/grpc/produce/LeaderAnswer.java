@@ -23,6 +23,7 @@ sealed interface LeaderAnswer {
                         AppendRefusal.Importing _,
                         AppendRefusal.Closed _,
                         AppendRefusal.Sealed _,
+                        AppendRefusal.MorePartitions _,
                         AppendRefusal.NotImporting _,
                         AppendRefusal.OutOfOrderSequence _,
                         AppendRefusal.UnknownProducer _,
