@@ -58,7 +58,9 @@ final class LogOpener {
     record KeptOut(ShortLog found) implements Result {}
 
     /// The log may have lost records that were read. It stays closed until the metadata have its fork (M7).
-    record AwaitsFork() implements Result {}
+    ///
+    /// @param refusal why the fork will never come
+    record AwaitsFork(Optional<String> refusal) implements Result {}
 
     /// The log is neither created nor opened until another replica leads (L10).
     record Uncertain(String reason) implements Result {}
@@ -99,7 +101,7 @@ final class LogOpener {
             return new KeptOut(missing.get());
         }
         if (missing.isPresent() && !secureFork(host, Offset.ZERO, Optional.empty())) {
-            return new AwaitsFork();
+            return new AwaitsFork(controller.forkRefusal());
         }
         try {
             return judge(openLog(directory, host, host.assignment().isComplete(self)), host, missing.isPresent());
@@ -110,7 +112,7 @@ final class LogOpener {
             }
             return secureFork(host, end.validEnd(), Optional.empty())
                     ? judge(openLog(directory, host, false), host, false)
-                    : new AwaitsFork();
+                    : new AwaitsFork(controller.forkRefusal());
         }
     }
 
@@ -131,7 +133,7 @@ final class LogOpener {
         if ((shortened.isPresent() || doubted.has(log.directory()))
                 && !secureFork(host, log.logEndOffset(), log.latestEpoch())) {
             disposal.close(log);
-            return new AwaitsFork();
+            return new AwaitsFork(controller.forkRefusal());
         }
         var saved = makeReady(log, host.assignment());
         // A restored older copy may end with records that were truncated since, so trust only its leader's watermark.

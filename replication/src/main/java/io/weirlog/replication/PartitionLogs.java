@@ -227,7 +227,13 @@ final class PartitionLogs implements PartitionHost.Disk {
         try {
             switch (opener.open(directory, host)) {
                 case LogOpener.KeptOut(var found) -> stayOutFor(found, host);
-                case LogOpener.AwaitsFork() -> {
+                case LogOpener.AwaitsFork(var refusal)
+                when refusal.isPresent() -> {
+                    // A starting broker waits for its logs before its first heartbeat, which will stop it.
+                    inOwnersThread(host, () -> host.stop(refusal.get()));
+                    turns.leave(host);
+                }
+                case LogOpener.AwaitsFork _ -> {
                     LOG.info("{} may have lost records, and is opened once its readers have a fork (M7)", host.name());
                     later.schedule(() -> again(host, () -> openNow(directory, host)), OPEN_AGAIN_MILLIS);
                 }

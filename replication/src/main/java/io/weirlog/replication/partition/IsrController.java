@@ -37,6 +37,11 @@ public interface IsrController {
         return true;
     }
 
+    /// Returns why this broker will never get a fork: the metadata have gone back, and it follows the lost ones (M5).
+    default Optional<String> forkRefusal() {
+        return Optional.empty();
+    }
+
     /// @param onBehalfOf the broker in whose name the change is proposed; empty for this one
     record Change(TopicPartition partition, IsrProposal proposal, Optional<IsrProposal.Member> onBehalfOf) {
         public Change(TopicPartition partition, IsrProposal proposal) {

@@ -51,7 +51,10 @@ record CallerHistories(
     private static boolean isOfStart(ByteBuffer command) {
         try {
             var decoded = CommandCodec.decode(command);
-            return decoded instanceof MetadataCommand.RegisterBroker || decoded instanceof MetadataCommand.AlterHistory;
+            return decoded instanceof MetadataCommand.RegisterBroker
+                    || decoded instanceof MetadataCommand.AlterHistory
+                    || (decoded instanceof MetadataCommand.ElectLeaders election
+                            && !election.forks().isEmpty());
         } catch (MalformedRecordException e) {
             return false;
         }

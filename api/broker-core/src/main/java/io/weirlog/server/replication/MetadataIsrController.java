@@ -16,6 +16,7 @@ import io.weirlog.metadata.command.IsrResult;
 import io.weirlog.metadata.command.MetadataCommand;
 import io.weirlog.metadata.command.MetadataCommand.ElectLeaders;
 import io.weirlog.metadata.command.MetadataReply;
+import io.weirlog.metadata.command.RejectReason;
 import io.weirlog.metadata.controller.LogForks;
 import io.weirlog.metadata.core.MetadataLimits;
 import io.weirlog.replication.core.IsrProposal;
@@ -55,6 +56,8 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
 
     private boolean isProposingForks;
     private volatile boolean closed;
+
+    private volatile Optional<String> forkRefusal = Optional.empty();
 
     public MetadataIsrController(BrokerId self, MetadataClient metadata, Supplier<MetadataImage> image) {
         this(self, metadata, image, CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS));
@@ -115,6 +118,11 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
         return command.isEmpty();
     }
 
+    @Override
+    public Optional<String> forkRefusal() {
+        return forkRefusal;
+    }
+
     /// Proposes many forks in one command, and one command at a time, because each makes all coordinators visit all
     /// topics. A log whose fork gets lost asks again.
     private void proposeForks() {
@@ -136,7 +144,15 @@ public final class MetadataIsrController implements IsrController, AutoCloseable
         var partitions = List.copyOf(offsets.keySet());
         var _ = metadata.propose(new ElectLeaders(
                         Uuids.newRequestId(), ElectionKind.UNCLEAN, partitions, candidates, comparedAt, offsets))
+                .thenAccept(this::noteRefusal)
                 .whenCompleteAsync((_, _) -> proposeForks(), later);
+    }
+
+    private void noteRefusal(MetadataReply reply) {
+        if (reply instanceof MetadataReply.Rejected(var reason, var message)
+                && reason == RejectReason.INVALID_RECOVERY) {
+            forkRefusal = Optional.of(message);
+        }
     }
 
     private CompletableFuture<MetadataReply> propose(MetadataCommand command) {
