@@ -232,6 +232,10 @@ final class Feed {
     }
 
     private void accept(Source source, Demand demand, Offer.Records offer, Changes changes) {
+        if (source.cursor().unresolved().equals(Optional.of(Start.EARLIEST))) {
+            // Nobody knows where the log began when the queue did, so a restore must run all earlier jobs.
+            queue.losses().deleted(queue, source, 0, offer.from().value(), changes);
+        }
         if (source.cursor().unresolved().isPresent()) {
             var start = source.jobCounts().confirmedStart().orElse(offer.from());
             source.store(source.cursor().at(Position.at(start.value())), changes);

@@ -95,6 +95,19 @@ class LossesTest {
         assertEquals(List.of(new Range(4, 9), new Range(11, 12)), lostMail());
     }
 
+    /// No leader has told the broker where the log began.
+    @Test
+    void jobsThatAreDeletedBeforeTheFirstReadAreRemembered() {
+        bench.ask(new QueueRequest.Delete(QUEUE, bench.id()));
+        bench.silent.add(bench.mail);
+        bench.create(settings());
+        bench.mail.deleteBefore(9);
+        bench.silent.remove(bench.mail);
+        bench.reload();
+        bench.pass(5_000);
+        assertEquals(List.of(new Range(0, 9)), lostMail());
+    }
+
     private void seek(long offset) {
         bench.ask(new QueueRequest.Seek(
                 QUEUE,
