@@ -208,6 +208,12 @@ final class QueueSequel {
             resume.getResumeBuilder();
             site.insist(QueueServiceGrpc.getControlQueueMethod(), resume.build());
         }
+        if (lost.oracle.plan.waitsLong()) {
+            // The restore has kept the waits that only the operator ends.
+            var retry = ControlQueueRequest.newBuilder().setQueue(NAME);
+            retry.getRetryAllBuilder();
+            site.insist(QueueServiceGrpc.getControlQueueMethod(), retry.build());
+        }
         site.cluster.clients.spawn(this::work);
     }
 
