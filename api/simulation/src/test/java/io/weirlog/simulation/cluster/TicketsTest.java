@@ -15,6 +15,8 @@ import io.weirlog.server.Uuids;
 import io.weirlog.simulation.VirtualCluster;
 import io.weirlog.simulation.VirtualNode;
 import io.weirlog.simulation.VirtualTime;
+import io.weirlog.v1.Acks;
+import io.weirlog.v1.AppendRequest;
 import io.weirlog.v1.CreatePartitionsRequest;
 import io.weirlog.v1.ErrorReason;
 import io.weirlog.v1.Record;
@@ -33,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -173,6 +176,30 @@ class TicketsTest {
         assertTrue(write(node, request("other", shared)).getTicketRefused());
 
         assertEquals(List.of("first", "one", "two"), node.committedValues(TOPIC, 0));
+    }
+
+    @Test
+    @Tag("slow")
+    void aTicketIsRefusedIfThePartitionHasNoRoomForItsProducer() {
+        var node = new VirtualCluster(1, 1)
+                .withLimits(1, 34 << 20, 100_000)
+                .startAll()
+                .node(1);
+        node.createTopic(TOPIC, 1, Map.of());
+        var ticket = write(node, request("first", ByteString.EMPTY)).getTicket();
+        var append = AppendRequest.newBuilder().setTopic(TOPIC).setPartition(0).setAcks(Acks.ACKS_NONE);
+        append.getRecordsBuilder().addRecordsBuilder();
+        var full = assertThrows(StatusRuntimeException.class, () -> {
+            for (int i = 0; i < 100_000; i++) {
+                append.getProducerBuilder().setClientId("writer-" + i);
+                node.producer().append(append.build());
+            }
+        });
+        assertEquals(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                Problems.fromThrowable(full).getReason());
+
+        assertTrue(write(node, request("second", ticket)).getTicketRefused());
     }
 
     @Test
