@@ -111,7 +111,7 @@ public final class QueueTexts {
         return text(
                 FindingKind.FINDING_KIND_QUEUE_PAUSED,
                 "is paused, and hands out no jobs",
-                "An operator has paused it. Retention still applies to its jobs.",
+                "An operator has paused it. If it has no hold, retention still deletes its jobs.",
                 "Resume it with weirlog queue resume when the workers are ready.",
                 describe());
     }

@@ -250,8 +250,8 @@ final class DeletionPlans {
         if (!erases && trash.isOn()) {
             plan.say("The trash keeps them for up to " + Units.showDuration(Duration.ofMillis(trash.keepMillis()))
                     + ".");
-        } else if (!isArchived) {
-            plan.loses("This cannot be undone.");
+        } else {
+            plan.loses(isArchived ? "Records whose last upload fails cannot be restored." : "This cannot be undone.");
         }
         if (isArchived) {
             plan.say("The archive keeps its copy for at least archive.keep.ms.");
