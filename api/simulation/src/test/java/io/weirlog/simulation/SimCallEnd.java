@@ -26,6 +26,7 @@ final class SimCallEnd {
     private final Executor callbacks;
     private final Runnable onBreak;
     private final Deque<Runnable> messages = new ArrayDeque<>();
+    private final Deque<Runnable> unsent = new ArrayDeque<>();
     private final Runnable wireTimedOut = this::wireTimedOut;
     private SimWires.@Nullable Wire wire;
     private @Nullable SimCallEnd peer;
@@ -107,6 +108,12 @@ final class SimCallEnd {
     }
 
     void send(int bytes, Runnable arrival) {
+        unsent.add(arrival);
+        transmit(bytes);
+    }
+
+    /// Two faults can release what they have held in the wrong order, so each transmission takes the oldest message.
+    private void transmit(int bytes) {
         var to = peer;
         if (to == null || broken || (process instanceof SimLife life && !life.isAlive())) {
             return;
@@ -114,10 +121,10 @@ final class SimCallEnd {
         var caller = (isCaller ? this : to).node().orElse(SimNetwork.CLIENTS);
         var callee = (isCaller ? to : this).node().orElse(SimNetwork.CLIENTS);
         if (cluster.network.isSilent(caller, callee)) {
-            cluster.network.hold(caller, callee, () -> send(bytes, arrival), this::breakConnection);
+            cluster.network.hold(caller, callee, () -> transmit(bytes), this::breakConnection);
             return;
         }
-        if (wire != null && wire.holds(isCaller, bytes, () -> send(bytes, arrival))) {
+        if (wire != null && wire.holds(isCaller, bytes, () -> transmit(bytes))) {
             return;
         }
         if (!process.equals(to.process) && (isCutFrom(to) || isReset())) {
@@ -126,7 +133,7 @@ final class SimCallEnd {
         }
         arrivalMicros =
                 Math.max(arrivalMicros + 1, process.nowMicros() + cluster.network.delay() + latency.getAsLong());
-        to.process.after(arrivalMicros - process.nowMicros(), arrival);
+        to.process.after(arrivalMicros - process.nowMicros(), unsent.remove());
     }
 
     private boolean isCutFrom(SimCallEnd to) {
