@@ -23,6 +23,7 @@ import io.weirlog.v1.RestoreRequest;
 import io.weirlog.v1.TakeRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -177,6 +178,12 @@ final class QueueSequel {
         // A periodic checkpoint that has read older positions must not end after the flush.
         site.cluster.runFor(1_000_000);
         new BackupOperator(site).flush(topic);
+        var ran = Set.copyOf(delivered.values());
+        long end = delivered.keySet().stream()
+                .filter(place -> !place.isLetter())
+                .mapToLong(Place::offset)
+                .max()
+                .orElseThrow();
         delivered.clear();
         put(DELAYED, 1_000);
         site.insist(
@@ -194,6 +201,13 @@ final class QueueSequel {
         var kicked = kick();
         check(kicked == 1, "restore: %s letters are kicked after the restore of %s, instead of 1", kicked, topic);
         drain("deliver the letter and the delayed job", () -> delivered.values().containsAll(List.of(BURIED, DELAYED)));
+        // A delayed job of the lost cluster that no checkpoint has promised may only now arrive, for the first time.
+        delivered
+                .entrySet()
+                .removeIf(one -> !one.getKey().isLetter()
+                        && one.getKey().offset() > end
+                        && !one.getValue().equals(DELAYED)
+                        && !ran.contains(one.getValue()));
         check(delivered.size() == 2, "Q2: the restore of %s lets %s run", topic, delivered);
         site.cluster.world.count("queue: restored the deleted " + topic);
     }

@@ -7,6 +7,7 @@ import io.weirlog.metadata.core.TopicConfigs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -157,17 +158,27 @@ final class SimRetention implements Activity {
                 : ledger.topic
                         .unrest()
                         .or(() -> ledger.replicas().stream()
-                                .filter(replica ->
-                                        replica.log().map(this::isOverdue).orElse(true))
+                                .filter(replica -> replica.log()
+                                        .map(log -> isOverdue(log, segmentBytesMax(replica, log)))
+                                        .orElse(true))
                                 .map(replica -> "retention: " + replica + " keeps expired records")
                                 .findFirst());
     }
 
-    private boolean isOverdue(PartitionLog log) {
+    /// A node that is short of heap or files lets a segment grow beyond `segment.bytes`.
+    private long segmentBytesMax(SimReplica replica, PartitionLog log) {
+        return replica.node().disk().sizesBelow(log.directory()).entrySet().stream()
+                .filter(file -> cluster.plan.has(Variation.SMALL_ACCOUNTS)
+                        && file.getKey().toString().endsWith(".log"))
+                .mapToLong(Map.Entry::getValue)
+                .reduce(SEGMENT_BYTES_MAX, Math::max);
+    }
+
+    private boolean isOverdue(PartitionLog log, long segmentBytesMax) {
         return (retentionMillis != DEFAULT_MILLIS
                         && !hasSteppedClock()
                         && log.logStartOffset().isBefore(log.logEndOffset()))
-                || log.sizeBytes() - SEGMENT_BYTES_MAX > retentionBytes.orElse(Long.MAX_VALUE);
+                || log.sizeBytes() - segmentBytesMax > retentionBytes.orElse(Long.MAX_VALUE);
     }
 
     @Override
