@@ -231,7 +231,7 @@ final class MovedTopic {
         if (!isUnrecorded(group)) {
             return Map.of();
         }
-        var ranges = new TreeMap<>(topic.plan().ranges());
+        var ranges = new TreeMap<>(source.ranges(topic.plan().topic()));
         ranges.keySet().retainAll(shared.keySet());
         var missing = GroupPositions.of(group, Map.of(copy.name(), ranges), (_, note) -> topic.note(note));
         // The group may have read what Kafka has received since the move.
