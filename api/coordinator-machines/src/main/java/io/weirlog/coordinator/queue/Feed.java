@@ -232,12 +232,13 @@ final class Feed {
     }
 
     private void accept(Source source, Demand demand, Offer.Records offer, Changes changes) {
-        if (source.cursor().unresolved().equals(Optional.of(Start.EARLIEST))) {
-            // Nobody knows where the log began when the queue did, so a restore must run all earlier jobs.
-            queue.losses().deleted(queue, source, 0, offer.from().value(), changes);
-        }
-        if (source.cursor().unresolved().isPresent()) {
+        var unresolved = source.cursor().unresolved();
+        if (unresolved.isPresent()) {
             var start = source.jobCounts().confirmedStart().orElse(offer.from());
+            if (unresolved.get().equals(Start.EARLIEST) || unresolved.get().equals(new Start.At(Offset.ZERO))) {
+                // Nobody knows which earlier jobs were deleted after the queue began, so a restore must run them all.
+                queue.losses().deleted(queue, source, 0, start.value(), changes);
+            }
             source.store(source.cursor().at(Position.at(start.value())), changes);
         }
         source.lookahead().learn(offer.gaps());
