@@ -87,7 +87,8 @@ public final class AppendProblems {
                 Problems.problem(
                         Status.Code.INVALID_ARGUMENT,
                         ErrorReason.ERROR_REASON_INVALID_PARTITION_COUNT,
-                        "topic '" + topic + "' has " + count + " partitions, which is more than `max_partitions`");
+                        "topic '" + topic + "' has " + count + " partitions, which is more than `max_partitions`;"
+                                + " read its metadata again, and choose the partition anew");
             case AppendRefusal.DiskFull(var reserveBytes) ->
                 ServerProblems.diskFull(topic, id.partition(), reserveBytes);
             case AppendRefusal.QuotaFull(var pattern, var usedBytes, var maxBytes) ->
